@@ -78,7 +78,7 @@ const CONFIGURED = {
     resources: [{ resources: ["secrets"], providers: [{ identity: {} }] }],
   },
 };
-const serveFlags = ["--audit-log-path", join(folder, "audit.log")];
+const serveFlags = ["--audit-log-path", join(folder, "audit.log"), "--backup-url", join(folder, "backup")];
 for (const [flag, content] of Object.entries(CONFIGURED)) {
   await writeFile(join(folder, flag), JSON.stringify(content));
   serveFlags.push(`--${flag}`, join(folder, flag));
@@ -96,7 +96,7 @@ const children = [
     ...serveFlags,
   ]),
   start([
-    ...["store", "--data-dir", join(folder, "store")],
+    ...["store", "--data-dir", join(folder, "store"), "--backup-url", join(folder, "backup")],
     ...["--listen-client-urls", client, "--advertise-client-urls", client],
     ...[
       "--listen-peer-urls",

@@ -106,6 +106,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
     "controllers",
     "apiserver",
     "cluster-pki",
+    "backup",
     "store-server",
   ],
   "local-cluster": [
@@ -158,6 +159,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
 
 /** Libraries with one home. Any other library may be used where its package.json lists it. */
 const THIRD_PARTY_HOMES: Readonly<Record<string, readonly string[]>> = {
+  "@aws-sdk/client-s3": ["backup"],
   koa: ["apiserver"],
   "@koa/router": ["apiserver"],
   "js-yaml": ["codec"],

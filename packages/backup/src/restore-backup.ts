@@ -8,11 +8,17 @@
  */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
-import { CodedError } from "@quorate/base";
+import { dirname, resolve } from "node:path";
+import { CodedError, hasCode } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
 import { syncFolder } from "@quorate/host/write-file-atomically";
-import { RESTORE_REVISION_BUMP, StateDigest, StateRestore, type StoreWrite } from "@quorate/mvcc";
+import {
+  RESTORE_REVISION_BUMP,
+  type RecordBytes,
+  StateDigest,
+  StateRestore,
+  type StoreWrite,
+} from "@quorate/mvcc";
 import {
   clusterIdOf,
   type MemberAttributes,
@@ -22,15 +28,29 @@ import {
 } from "@quorate/replica";
 import { inspectBackup, type ReadOptions, readBackupFile } from "./backup-file.ts";
 
-/** The backup, and the member to restore it as. */
-export interface RestoreOptions extends ReadOptions {
-  readonly file: string;
+/** A state to restore. */
+export interface RestoreSource {
+  /** Equal for equal states; the new IDs depend on it. */
+  readonly identity: string;
+  /** Pages of its records in key order, anew with each call. */
+  records(): AsyncIterable<readonly RecordBytes[]>;
+  /** How much the revision is bumped; at least 1. */
+  readonly bumpRevision?: number;
+}
+
+/** The member to restore a state as. */
+export interface RestoreTarget {
   /** Must be absent or empty. */
   readonly dataDir: string;
   readonly name: string;
   /** `name=https://host:port,...`: all members of the new cluster, each restored from the same backup. */
   readonly initialCluster: string;
   readonly initialClusterToken: string;
+}
+
+/** A backup file, and the member to restore it as. */
+export interface RestoreOptions extends RestoreTarget, ReadOptions {
+  readonly file: string;
   /** How much the revision is bumped; at least 1. */
   readonly bumpRevision?: number;
 }
@@ -61,7 +81,7 @@ async function checkFree(path: string): Promise<void> {
 }
 
 /** The members of the new cluster, with IDs that are unique to this backup. */
-function membersOf(options: RestoreOptions, backupHash: string): readonly MemberAttributes[] {
+function membersOf(options: RestoreTarget, backupHash: string): readonly MemberAttributes[] {
   const digest = createHash("sha256").update(options.initialClusterToken).update(backupHash).digest("hex");
   return parseInitialCluster(options.initialCluster).map(({ name, peerUrls }) => ({
     id: memberIdOf(peerUrls, digest),
@@ -71,51 +91,102 @@ function membersOf(options: RestoreOptions, backupHash: string): readonly Member
   }));
 }
 
+function ownOf(members: readonly MemberAttributes[], target: RestoreTarget): MemberAttributes {
+  const own = members.find(({ name }) => name === target.name);
+  if (own) return own;
+  const message = `--initial-cluster ${target.initialCluster} does not name this member, ${target.name}`;
+  throw new CodedError("INVALID_INITIAL_CLUSTER", message);
+}
+
+function temporaryOf(dataDir: string): string {
+  return `${resolve(dataDir)}.restoring`;
+}
+
+/** Throws what `restoreMember` would for this target, before any long work. */
+export async function checkTarget(target: RestoreTarget): Promise<void> {
+  await checkFree(target.dataDir);
+  ownOf(membersOf(target, ""), target);
+}
+
+/** Throws DIRECTORY_LOCKED if a member runs in the directory. */
+export async function checkStopped(path: string): Promise<void> {
+  if ((await readdir(path).catch(() => [])).length === 0) return;
+  const directory = await DataDirectory.open({ path }).catch((error: unknown) => {
+    if (hasCode(error, "DIRECTORY_LOCKED")) throw error;
+  });
+  await directory?.close();
+}
+
+/** Reads a backup file once to verify it. Rejects with BACKUP_DAMAGED. */
+export async function fileSource(
+  file: string,
+  options: ReadOptions & { readonly bumpRevision?: number },
+): Promise<RestoreSource> {
+  const { hash, revision, records } = await inspectBackup(file, options);
+  const { bumpRevision } = options;
+  return {
+    identity: `${hash}/${revision}/${records}`,
+    records: () => readBackupFile(file, options),
+    bumpRevision,
+  };
+}
+
 /** Restores one member. Rejects, leaving nothing, where the backup is damaged or the directory in use. */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
-  await checkFree(options.dataDir);
-  const summary = await inspectBackup(options.file, options);
-  const members = membersOf(options, `${summary.hash}/${summary.revision}/${summary.records}`);
-  const own = members.find(({ name }) => name === options.name);
-  if (!own) {
-    const message = `--initial-cluster ${options.initialCluster} does not name this member, ${options.name}`;
-    throw new CodedError("INVALID_INITIAL_CLUSTER", message);
-  }
+  await checkTarget(options);
+  return restoreMember(await fileSource(options.file, options), options);
+}
+
+/** `buildMember` and `installMember`. */
+export async function restoreMember(source: RestoreSource, target: RestoreTarget): Promise<Restored> {
+  const restored = await buildMember(source, target);
+  await installMember(target.dataDir);
+  return restored;
+}
+
+/** Builds the directory beside the target, replacing what an interrupted restore has left there. */
+export async function buildMember(source: RestoreSource, target: RestoreTarget): Promise<Restored> {
+  const members = membersOf(target, source.identity);
+  const own = ownOf(members, target);
   const clusterId = clusterIdOf(members.map(({ id }) => id));
-  const temporary = `${options.dataDir}.restoring`;
+  const temporary = temporaryOf(target.dataDir);
   await rm(temporary, { recursive: true, force: true });
-  await mkdir(dirname(options.dataDir), { recursive: true, mode: 0o700 });
+  await mkdir(dirname(temporary), { recursive: true, mode: 0o700 });
   try {
     const directory = await DataDirectory.open({ path: temporary });
-    let revision: number;
     try {
       await directory.writeIdentity({ clusterId, memberId: own.id, name: own.name });
-      revision = await fillState(directory, options, members);
+      const revision = await fillState(directory, source, members);
       await startLog(directory);
+      return { dataDir: target.dataDir, clusterId, memberId: own.id, revision };
     } finally {
       await directory.close();
     }
-    await rm(options.dataDir, { recursive: true, force: true });
-    await rename(temporary, options.dataDir);
-    await syncFolder(dirname(options.dataDir));
-    return { dataDir: options.dataDir, clusterId, memberId: own.id, revision };
   } catch (error) {
     await rm(temporary, { recursive: true, force: true });
     throw error;
   }
 }
 
+/** Renames what `buildMember` has built into place, durably. Throws DIRECTORY_NOT_EMPTY. */
+export async function installMember(dataDir: string): Promise<void> {
+  await checkFree(dataDir);
+  await rm(dataDir, { recursive: true, force: true });
+  await rename(temporaryOf(dataDir), dataDir);
+  await syncFolder(dirname(resolve(dataDir)));
+}
+
 async function fillState(
   directory: DataDirectory,
-  options: RestoreOptions,
+  source: RestoreSource,
   members: readonly MemberAttributes[],
 ): Promise<number> {
-  const bump = Math.max(1, options.bumpRevision ?? RESTORE_REVISION_BUMP);
+  const bump = Math.max(1, source.bumpRevision ?? RESTORE_REVISION_BUMP);
   const state = await directory.openState();
   try {
     const restore = new StateRestore();
     const digest = new StateDigest();
-    for await (const records of readBackupFile(options.file, options)) {
+    for await (const records of source.records()) {
       const writes: StoreWrite[] = [];
       for (const [key, value] of records) {
         if (restore.keeps(key, value)) writes.push({ type: "put", key, value });

@@ -12,6 +12,7 @@ export {
   type LoadedState,
   loadAppliedState,
 } from "./log/load-applied-state.ts";
+export type { BackupStatus, LogBackup } from "./log/log-backup.ts";
 export { peerUrlsInLog } from "./log/peer-urls-in-log.ts";
 export { replayEntries, replayFromBootstrap } from "./log/replay-entries.ts";
 export { ClusterMembership } from "./members/cluster-membership.ts";

@@ -4,6 +4,7 @@ import type { Clock, Random } from "@quorate/base";
 import type { StateStorage } from "@quorate/mvcc";
 import type { DurableLog, MemberId, RecoveredLog } from "@quorate/raft";
 import type { LoadedState } from "./log/load-applied-state.ts";
+import type { BackupStatus, LogBackup } from "./log/log-backup.ts";
 import type { LogTrimmerOptions } from "./log/log-trimmer.ts";
 import type { MemberAttributes } from "./members/member-attributes.ts";
 import type { MemberView } from "./members/member-book.ts";
@@ -47,6 +48,7 @@ export interface ReplicaOptions {
   /** The default request timeout. etcd: 5 s + 2 election timeouts. */
   readonly requestTimeoutMs?: number;
   readonly trim?: LogTrimmerOptions;
+  readonly backup?: LogBackup;
   /** The interval of watch progress notifications; etcd: 10 minutes. */
   readonly progressNotifyMs?: number;
   readonly quotaBytes?: number;
@@ -115,6 +117,8 @@ export interface ReplicaStatus extends ReplicaCountsView {
   readonly electionTimeoutMs: number;
   /** Heartbeats that this member, as the leader, sent too late. */
   readonly heartbeatFailures: number;
+  /** Absent without continuous backup. */
+  readonly backup?: BackupStatus;
   /** Peer traffic counters. */
   readonly peers: readonly PeerTrafficCounts[];
 }

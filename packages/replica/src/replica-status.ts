@@ -18,7 +18,7 @@ export function progressOf(status: RaftStatus): ReplicaStatus["progress"] {
 
 /** The status of Raft and the applied state. */
 export function statusOf(
-  { id, clusterId, name, transport }: ReplicaOptions,
+  { id, clusterId, name, transport, backup }: ReplicaOptions,
   raft: RaftStatus,
   { store, membership, log }: AppliedState & { readonly log: MemoryRaftLog },
 ): Omit<ReplicaStatus, Counted> {
@@ -42,6 +42,7 @@ export function statusOf(
     members: membership.list(),
     progress: progressOf(raft),
     alarms: [...store.alarms],
+    ...(backup && { backup: backup.status() }),
     peers: transport.traffic?.() ?? [],
   };
 }

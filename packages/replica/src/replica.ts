@@ -16,7 +16,7 @@ import {
   kvError,
   type Store,
 } from "@quorate/mvcc";
-import type { Entry, MemberId, Message, Ready } from "@quorate/raft";
+import type { Entry, MemberId, MemoryRaftLog, Message, Ready } from "@quorate/raft";
 import { encodeCommand, type LogCommand } from "./codec/command-codec.ts";
 import type { LeaderCall } from "./leader/leader-calls.ts";
 import { type RecoveredReplica, recoverReplica } from "./log/recover-replica.ts";
@@ -96,6 +96,11 @@ export class Replica {
   /** The state machine of `state`. */
   get store(): Store {
     return this.#parts.applier.state.store;
+  }
+
+  /** The durable entries since the last trim. */
+  get log(): Pick<MemoryRaftLog, "firstIndex" | "lastIndex" | "entries"> {
+    return this.#parts.raftLog;
   }
 
   /** 0n if none is known. */
@@ -345,6 +350,7 @@ export class Replica {
   #handle(ready: Ready): void {
     if (ready.softState) this.#parts.knownLeader.changed(ready.softState, this.#parts.raft.head.term);
     this.#parts.diskLag.took(ready, this.#parts.knownLeader.leading);
+    if (ready.entries.length > 0) this.options.backup?.appended(ready.entries);
     for (const message of ready.messages) this.#send(message);
     for (const readState of ready.readStates) this.#parts.reads.confirmed(readState);
     const { snapshot } = ready;

@@ -246,6 +246,7 @@ export function wireReplica(
     log: raftLog,
     writer,
     snapshots,
+    backup: options.backup,
     stateBytes: () => applier.state.store.valueBytes,
     isShort: () => upkeep.isShortOfSpace,
   });

@@ -27,7 +27,7 @@ export async function writeFileAtomically(path: string, content: string, mode: n
 }
 
 /** Creates a directory and its parents, durably. */
-async function makeFolder(folder: string): Promise<void> {
+export async function makeFolder(folder: string): Promise<void> {
   const path = resolve(folder);
   const first = await mkdir(path, { recursive: true, mode: 0o700 });
   if (first === undefined) return;

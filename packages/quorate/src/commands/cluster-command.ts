@@ -9,6 +9,7 @@ import type { LocalCluster } from "@quorate/local-cluster/local-cluster";
 import { NODES_MAX } from "@quorate/local-cluster/start-local-nodes";
 import { startNodesOf } from "@quorate/local-cluster/start-nodes-of";
 import { startWithProgress } from "@quorate/local-cluster/start-progress";
+import { BACKUP_FLAGS, type BackupFlags, backupArgs } from "@quorate/server/backup-flags";
 import { integer } from "@quorate/server/flag-values";
 import { readServedApi, type ServedApiFlags } from "@quorate/server/read-served-api";
 import { API_WORKERS_MAX } from "@quorate/server/workers-plan";
@@ -18,7 +19,7 @@ import { linkForTerminal } from "./ui-command.ts";
 
 const BASE_PORT_MAX = 65_000;
 
-interface ClusterFlags extends ServedApiFlags {
+interface ClusterFlags extends ServedApiFlags, BackupFlags {
   readonly members?: number;
   readonly dataDir: string;
   readonly basePort?: number;
@@ -59,7 +60,7 @@ function reportChanges(cluster: LocalCluster): void {
 async function runCluster(serveArgs: readonly string[], flags: ClusterFlags): Promise<void> {
   const stopping = untilAskedToStop();
   try {
-    await runUntilAsked(stopping, [...servedApiArgs(flags), ...serveArgs], flags);
+    await runUntilAsked(stopping, [...servedApiArgs(flags), ...backupArgs(flags), ...serveArgs], flags);
   } finally {
     // A failed start must not wait for messages from `npm start`.
     stopping.close();
@@ -160,5 +161,6 @@ export function clusterCommand(): Command {
     .option("--no-restart", "do not restart members that crash")
     .option("--replace-lost", "replace members that have lost their data", false)
     .argument("[flags...]", "after --: flags of quorate serve, for every member");
+  for (const [flag, description, parse] of BACKUP_FLAGS) command.option(flag, description, parse);
   return addServedApiOptions(command).action(runCluster);
 }

@@ -1,14 +1,13 @@
 /** `quorate snapshot`: backup, restore and recovery from quorum loss. */
 import { CodedError } from "@quorate/base";
-import { shellWord } from "@quorate/host/shown-path";
 import { type AdminFlags, openAdmin, withAdminFlags } from "@quorate/local-cluster/admin-flags";
-import type { ClusterLayout } from "@quorate/local-cluster/cluster-layout";
-import { readLayout } from "@quorate/local-cluster/read-layout";
-import { integer } from "@quorate/server/flag-values";
 import type { Survivor } from "@quorate/store-server/survivor";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 import { renderBytes, renderTable } from "../terminal/render-table.ts";
+import { listCommand } from "./snapshot/list-command.ts";
+import { restoreCommand, SKIP_HASH_CHECK } from "./snapshot/restore-command.ts";
+import { verifyCommand } from "./snapshot/verify-command.ts";
 
 function print(text: string): void {
   process.stdout.write(text);
@@ -34,8 +33,6 @@ function saveCommand(): Command {
     .argument("<file>", "output file; overwritten if it exists")
     .action(save);
 }
-
-const SKIP_HASH_CHECK = "accept a database that was copied from etcd's data directory, which has no checksum";
 
 interface StatusFlags {
   readonly output: OutputForm;
@@ -63,94 +60,6 @@ function statusCommand(): Command {
         ]),
       );
     });
-}
-
-interface RestoreFlags {
-  readonly dataDir?: string;
-  readonly name: string;
-  readonly initialCluster?: string;
-  readonly initialClusterToken: string;
-  readonly initialAdvertisePeerUrls: string;
-  readonly bumpRevision?: number;
-  readonly skipHashCheck?: boolean;
-}
-
-/** Recreates the data directories of all members of a local cluster. */
-async function restoreLocal(
-  file: string,
-  layout: ClusterLayout,
-  folder: string,
-  flags: RestoreFlags,
-): Promise<void> {
-  const { restoreBackup } = await import("@quorate/backup/restore-backup");
-  const { inspectBackup } = await import("@quorate/backup/backup-file");
-  const { setAside } = await import("@quorate/local-cluster/set-aside");
-  // Read first: a damaged backup must not cost the directories that are there.
-  await inspectBackup(file, flags);
-  const { initialCluster, members } = layout;
-  for (const { dataDirectory: dataDir, name } of members) {
-    const aside = await setAside(dataDir, "restore");
-    if (aside) say(`${dataDir} was moved to ${aside}.`);
-    const { initialClusterToken, bumpRevision, skipHashCheck } = flags;
-    const restored = await restoreBackup({
-      file,
-      dataDir,
-      name,
-      initialCluster,
-      initialClusterToken,
-      bumpRevision,
-      skipHashCheck,
-    });
-    say(`Restored ${name}: it goes on from revision ${restored.revision}.`);
-  }
-  say(`Start the cluster as before: quorate cluster --data-dir ${shellWord(folder)}`);
-}
-
-async function restore(file: string, flags: RestoreFlags): Promise<void> {
-  const folder = flags.dataDir ?? ".quorate";
-  const layout = await readLayout(folder);
-  if (layout) return restoreLocal(file, layout, folder, flags);
-  if (flags.dataDir === undefined) {
-    throw new CodedError("BAD_FLAGS", "--data-dir is needed: the directory of the member to be made");
-  }
-  const { restoreBackup } = await import("@quorate/backup/restore-backup");
-  const { name, initialClusterToken, bumpRevision, skipHashCheck } = flags;
-  const initialCluster = flags.initialCluster ?? `${name}=${flags.initialAdvertisePeerUrls}`;
-  const { dataDir } = flags;
-  const restored = await restoreBackup({
-    file,
-    dataDir,
-    name,
-    initialCluster,
-    initialClusterToken,
-    bumpRevision,
-    skipHashCheck,
-  });
-  say(
-    `Restored member ${name} (${restored.memberId.toString(16)}) of the new cluster ` +
-      `${restored.clusterId.toString(16)} in ${dataDir}: it goes on from revision ${restored.revision}.`,
-  );
-}
-
-function restoreCommand(): Command {
-  return new Command("restore")
-    .description("restore a backup as a new cluster: one member, or all members of a local cluster")
-    .argument("<file>", "the backup, of quorate or of etcd")
-    .option(
-      "--data-dir <folder>",
-      "target directory: absent, empty, or that of a local cluster (default: .quorate)",
-    )
-    .option("--name <name>", "the member's name", "default")
-    .option("--initial-cluster <members>", "all members, as name=https://host:port,...")
-    .option("--initial-cluster-token <text>", "token that makes the new cluster ID unique", "etcd-cluster")
-    .option("--initial-advertise-peer-urls <urls>", "peer URLs to advertise", "http://localhost:2380")
-    .option(
-      "--bump-revision <number>",
-      "amount added to the backup's revision (default: a billion)",
-      integer(1),
-    )
-    .option("--skip-hash-check", SKIP_HASH_CHECK)
-    .action(restore);
 }
 
 /** What is known and what is not of a cluster whose majority is gone. */
@@ -218,7 +127,14 @@ function recoverCommand(): Command {
 /** The command with its verbs. */
 export function snapshotCommand(): Command {
   const command = new Command("snapshot").description("back up, restore, and recover from quorum loss");
-  for (const verb of [saveCommand(), statusCommand(), restoreCommand(), recoverCommand()]) {
+  for (const verb of [
+    saveCommand(),
+    statusCommand(),
+    listCommand(),
+    verifyCommand(),
+    restoreCommand(),
+    recoverCommand(),
+  ]) {
     command.addCommand(verb);
   }
   return command;

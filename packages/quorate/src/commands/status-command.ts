@@ -52,6 +52,26 @@ function readiness({ api, isApiReady }: ShownStatus): string {
   return isApiReady ? "yes" : "no";
 }
 
+/** The backup as the leader sees it, and the problems that only other members have. */
+function renderBackup(members: readonly ShownStatus[]): string {
+  const reports = members.flatMap(({ name, backup }) => (backup ? [{ name, ...backup }] : []));
+  const shown = reports.find(({ isUploading }) => isUploading) ?? reports[0];
+  if (!shown) return "";
+  const { url, until, revision, lagMs, problem } = shown;
+  const reach =
+    until === undefined
+      ? "nothing can be restored yet"
+      : `${(lagMs / 1000).toFixed(1)} s behind, up to revision ${revision}`;
+  const lines = [`Backup to ${url}: ${reach}${problem ? `; PROBLEM: ${problem}` : ""}`];
+  for (const { name, role, backup } of members) {
+    if (!backup && role !== "unknown")
+      lines.push(`  ${name} has no --backup-url: nothing is backed up while it leads`);
+    else if (backup && backup.url !== url) lines.push(`  ${name} has another --backup-url: ${backup.url}`);
+    else if (backup?.problem && !problem) lines.push(`  ${name}: ${backup.problem}`);
+  }
+  return `\n${lines.join("\n")}\n`;
+}
+
 /** A line for each member. */
 export function renderStatus(members: readonly ShownStatus[]): string {
   const hasApi = members.some(({ api }) => api !== undefined);
@@ -105,7 +125,7 @@ async function showStatus(flags: StatusFlags, command: Command): Promise<void> {
   }
   try {
     const members = completeStatus(await admin.status(), apiServers);
-    await printOutput(members, output, () => renderStatus(members));
+    await printOutput(members, output, () => renderStatus(members) + renderBackup(members));
     // A member that responds without a problem has a leader.
     if (!members.some(({ role, problem }) => role !== "unknown" && problem === undefined))
       throw new CodedError("UNHEALTHY", UNHEALTHY);

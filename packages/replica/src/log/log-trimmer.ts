@@ -5,6 +5,7 @@
  */
 import type { OrderedStore } from "@quorate/mvcc";
 import type { ConfState, MemoryRaftLog } from "@quorate/raft";
+import type { LogBackup } from "./log-backup.ts";
 import type { LogWriter } from "./log-writer.ts";
 
 /** When a trim is due and what it leaves. */
@@ -51,6 +52,7 @@ export interface TrimmedLog {
     /** A member that receives a snapshot needs the entries after this index; undefined if there is none. */
     neededFrom(keptFrom: number): number | undefined;
   };
+  readonly backup?: Pick<LogBackup, "neededFrom">;
   readonly stateBytes: () => number;
   /** Whether the disk is nearly full. */
   readonly isShort: () => boolean;
@@ -89,7 +91,7 @@ export class LogTrimmer {
 
   #indexFor(appliedIndex: number): number | undefined {
     const { entriesMax, entriesKept } = this.#options;
-    const { log, snapshots, isShort, stateBytes } = this.#trimmed;
+    const { log, snapshots, backup, isShort, stateBytes } = this.#trimmed;
     const bytesMax = this.#options.bytesMax * (isShort() ? SHORT_SHARE : 1);
     const applied = appliedIndex - log.firstIndex() + 1;
     const overBytes = log.bytes > bytesMax;
@@ -98,7 +100,9 @@ export class LogTrimmer {
     // A snapshot transfer delays the trim, but not forever: the follower then needs another snapshot.
     const heldMax = bytesMax * HELD_TIMES + (isShort() ? 0 : stateBytes() * HELD_STATE_SHARE);
     const needed = log.bytes < heldMax ? snapshots.neededFrom(appliedIndex - kept) : undefined;
-    const index = Math.min(needed ?? appliedIndex, appliedIndex - kept);
+    // So does a backup that lags, unless the disk is nearly full: it then continues with a snapshot.
+    const unsaved = log.bytes < heldMax && !isShort() ? backup?.neededFrom() : undefined;
+    const index = Math.min(needed ?? appliedIndex, unsaved ?? appliedIndex, appliedIndex - kept);
     return index < log.firstIndex() ? undefined : index;
   }
 

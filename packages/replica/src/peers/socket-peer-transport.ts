@@ -157,6 +157,11 @@ export class SocketPeerTransport implements PeerTransport {
     });
   }
 
+  /** The current TLS settings. */
+  get tls(): PeerTls | undefined {
+    return this.#tls;
+  }
+
   #hello(to: MemberId, purpose: Hello["purpose"]): Hello {
     const { self, clusterId, directoryId = 0n } = this.#options;
     return { protocol: PEER_PROTOCOL_VERSION, clusterId, from: self, to, purpose, directoryId };

@@ -23,6 +23,7 @@ import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
 import type { CredentialFiles, MemberOptions } from "../member/member-options.ts";
 import type { ControllerSettings } from "../member/serve-api.ts";
 import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentication-flags.ts";
+import { readBackupFlags } from "./backup-flags.ts";
 import { ownAddresses } from "./default-route.ts";
 import { kubeletFilesOf } from "./kubelet-flags.ts";
 import { MEMBER_NAME } from "./member-name.ts";
@@ -94,6 +95,9 @@ function checkExternal(flags: ServeFlags): void {
     fail(`--etcd-prefix ${JSON.stringify(flags.etcdPrefix)} names nothing: give one like /registry`);
   }
   const { etcdServers, etcdCafile, etcdCertfile, initialCluster, peerCertFile } = flags;
+  if (readBackupFlags(flags) && etcdServers) {
+    fail("--backup-url is for a member's own store: leave it out, or give it to the store of --etcd-servers");
+  }
   if (!etcdServers) {
     const given = etcdCafile ? "--etcd-cafile" : etcdCertfile ? "--etcd-certfile" : undefined;
     if (given) fail(`${given} needs --etcd-servers beside it: without it the store is the member's own`);
@@ -295,6 +299,7 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
     },
     etcdClients: etcdClientsOf(flags, peerTls),
     snapshotCount: flags.snapshotCount,
+    backup: readBackupFlags(flags),
     quotaBytes: flags.quotaBackendBytes || undefined,
   };
 }

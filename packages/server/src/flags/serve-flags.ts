@@ -17,6 +17,7 @@ import { ADMISSION_FLAGS, type AdmissionFlags } from "./admission-flags.ts";
 import { addApiserverFlags } from "./apiserver-flags.ts";
 import { AUTHENTICATION_FLAGS, type AuthenticationFlags } from "./authentication-flags.ts";
 import { AUTHORIZATION_FLAGS } from "./authorization-flags.ts";
+import { BACKUP_FLAGS, type BackupFlags } from "./backup-flags.ts";
 import { DIAGNOSTICS_FLAGS, type DiagnosticsFlags } from "./diagnostics-flags.ts";
 import { ENCRYPTION_FLAGS } from "./encryption-flags.ts";
 import type { FlagRow } from "./flag-rows.ts";
@@ -44,6 +45,7 @@ export interface ServeFlags
   extends AccessFlags,
     AdmissionFlags,
     AuthenticationFlags,
+    BackupFlags,
     DiagnosticsFlags,
     KubeletFlags,
     ProxyFlags,
@@ -362,6 +364,7 @@ export const SERVE_FLAG_GROUPS: readonly (readonly [string, readonly FlagRow[]])
   ["Controller flags (as kube-controller-manager's; disable those that one already runs):", CONTROLLER_FLAGS],
   ["External etcd flags (instead of the built-in store):", EXTERNAL_FLAGS],
   ["Member and store flags (as etcd's):", MEMBER_FLAGS],
+  ["Continuous backup flags:", BACKUP_FLAGS],
   ["Profiling and metrics flags:", DIAGNOSTICS_FLAGS],
   ["Log flags:", LOG_FLAGS],
 ];

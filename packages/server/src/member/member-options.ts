@@ -1,6 +1,7 @@
 /** The validated and defaulted options of one member, derived from the flags of `quorate serve`. */
 
 import type { ServiceAccountIssuer } from "@quorate/auth";
+import type { BackupSettings } from "@quorate/backup/backup-settings";
 import type { TokenKeyFiles } from "@quorate/cluster-pki/read-credentials";
 import type { KeyPairFiles, NamedKeyPairFiles, TlsFiles } from "@quorate/cluster-pki/read-pem";
 import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
@@ -81,4 +82,6 @@ export interface MemberOptions {
   readonly snapshotCount: number;
   /** Absent: the store's default. */
   readonly quotaBytes?: number;
+  /** Continuous backup; absent: off. */
+  readonly backup?: BackupSettings;
 }

@@ -87,6 +87,7 @@ async function openReplica(
     electionMs: peers.isElectionMeasured ? undefined : peers.electionMs,
     snapshotCount: options.snapshotCount,
     quotaBytes: options.quotaBytes,
+    backup: options.backup,
     note: (line) => log.info({ part: "replica" }, line),
     leaderChanged: (leader) => leaders.changed(leader),
   });

@@ -2,6 +2,7 @@
  * The ClusterAdmin port: cluster administration for the CLI, over the members' peer ports (`PeerAdmin`) or
  * their etcd API (`EtcdAdmin`).
  */
+import type { BackupStatus } from "@quorate/replica";
 
 /** An entry of the member list. */
 export interface AdminMember {
@@ -27,6 +28,8 @@ export interface AdminStatus {
   readonly alarms: readonly string[];
   /** The 99th percentile of WAL write latency. */
   readonly diskMsP99?: number;
+  /** Absent without `--backup-url`, and over the etcd API. */
+  readonly backup?: BackupStatus;
   /** Why no status is available. */
   readonly problem?: string;
 }

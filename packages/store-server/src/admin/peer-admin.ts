@@ -107,6 +107,7 @@ export class PeerAdmin implements ClusterAdmin {
         dbSizeBytes,
         alarms: status.alarms,
         diskMsP99: logWrite.p99Ms,
+        ...(status.backup && { backup: status.backup }),
         problem: status.leader === 0n ? "it has no leader" : undefined,
       };
     } catch (error) {

@@ -4,6 +4,7 @@ import { EventLoopDelay } from "@quorate/host/event-loop-delay";
 import type { Family, Labels } from "@quorate/metrics";
 import { familiesText } from "@quorate/metrics/registry";
 import type { PeerTrafficCounts, ReplicaStatus, SnapshotCounts } from "@quorate/replica";
+import { backupMetrics } from "./backup-metrics.ts";
 import { familyOf, histogram, type Row } from "./families.ts";
 import { workMetrics } from "./work-metrics.ts";
 
@@ -158,7 +159,9 @@ function snapshotMetrics({ snapshotsSent, snapshotsReceived }: ReplicaStatus): F
 
 /** Families without a series are left out. */
 function familiesOf(rows: readonly Row[], status: ReplicaStatus): Family[] {
-  const others = [peerMetrics, snapshotMetrics, diskMetrics, workMetrics].flatMap((of) => of(status));
+  const others = [peerMetrics, snapshotMetrics, diskMetrics, workMetrics, backupMetrics].flatMap((of) =>
+    of(status),
+  );
   return [...rows.map(familyOf), ...others].filter(({ values }) => values.length > 0);
 }
 

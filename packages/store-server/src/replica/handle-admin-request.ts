@@ -2,6 +2,7 @@
  * Handles admin requests on the peer port: all replica requests except `stop`, backups, and state transfers
  * to a member that rebuilds its state.
  */
+import type { AppendTimesRequest } from "@quorate/backup/continuous-backup";
 import { CodedError } from "@quorate/base";
 import type { ControlResponse } from "@quorate/replica";
 import { handleControlRequest, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
@@ -12,6 +13,7 @@ export type AdminRequest =
   | Exclude<ReplicaRequest, { op: "stop" }>
   /** Streams a backup in chunks. */
   | { readonly op: "backup" }
+  | AppendTimesRequest
   | StateRequest;
 
 const OPS: readonly AdminRequest["op"][] = [
@@ -24,6 +26,7 @@ const OPS: readonly AdminRequest["op"][] = [
   "member-update",
   "move-leader",
   "backup",
+  "append-times",
   "state",
 ];
 
@@ -34,6 +37,9 @@ export async function handleAdminRequest(open: OpenReplica, request: unknown): P
   if (asked.op === "state") {
     const { sendState } = await import("./state-transfer.ts");
     return { result: null, chunks: sendState(open.replica, asked) };
+  }
+  if (asked.op === "append-times") {
+    return { result: open.replica.options.backup?.appendTimes(asked.first, asked.terms) ?? [] };
   }
   if (asked.op !== "backup") return { result: await handleControlRequest(open, asked) };
   const { replica } = open;

@@ -2,7 +2,7 @@
  * Assembles a member from data directory, peer transport and replica. The only place that knows both the disk
  * and the replica package. Runs in the replica's worker thread, or in process for tests.
  */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import { readTls } from "@quorate/cluster-pki/read-pem";
 import { logOfLines, RenewedFiles } from "@quorate/cluster-pki/renewed-files";
@@ -122,6 +122,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     const identity = await identifyMember(directory, { ...plan, name: settings.name, isNew: isToBeNew });
     const { log, recovered } = await directory.openLog({ readOnly: true });
     closers.unshift(() => log.close());
+    const logWrittenAt = settings.backup && statSync(log.lastPath, { throwIfNoEntry: false })?.mtimeMs;
     const urlsFile = `${directory.path}/peer-urls.json`;
     // Safety: that file is written after the log. Without its log a member has forgotten its vote.
     if (isKnown && log.segmentCount === 0 && existsSync(urlsFile))
@@ -158,6 +159,16 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     // More than etcd keeps: a member that was away for some seconds of a busy cluster should not need a
     // snapshot.
     const entriesKept = settings.catchUpEntries ?? snapshotCount * 3;
+    const backup =
+      settings.backup &&
+      (await (
+        await import("@quorate/backup/continuous-backup")
+      ).ContinuousBackup.open(settings.backup, {
+        dataDir: directory.path,
+        logWrittenAt,
+        peerTls: () => transport.tls,
+        needsNewTimeline: settings.forceNewCluster === true,
+      }));
     let opened: OpenReplica | undefined;
     const replica = await Replica.open({
       ...identity,
@@ -176,6 +187,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       scheduler: turnScheduler,
       ...pick(settings),
       cacheBytes,
+      backup,
       trim: { entriesMax: snapshotCount + entriesKept, entriesKept, bytesMax: LOG_BYTES_MAX },
       control: async (request) => {
         if (!opened) throw new CodedError("UNAVAILABLE", "the member is starting");
@@ -186,6 +198,8 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       peersChanged: (peers) => peersFile.update(peers),
       failed: hooks.failed,
     });
+    backup?.start(replica);
+    if (backup) closers.unshift(() => backup.stop());
     state.onDamage = (found) => {
       const error = withRestartAdvice(found);
       // Deferred, so that it does not run inside the read that detected the damage.
@@ -196,7 +210,9 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     opened = {
       replica,
       stop: async (options) => {
+        await backup?.stop();
         await replica.stop(options);
+        await backup?.close();
         await peersFile.written();
         await directory.close();
       },

@@ -1,4 +1,5 @@
 /** The configuration of one member. */
+import type { BackupSettings } from "@quorate/backup/backup-settings";
 import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
 import type { AutoCompaction, PeerTls } from "@quorate/replica";
 
@@ -42,6 +43,8 @@ export interface ReplicaSettings {
   readonly healthIntervalMs?: number;
   /** The feature gate FastLeaseKeepAlive; on if absent. */
   readonly fastLeaseRenewal?: boolean;
+  /** Continuous backup; absent: off. */
+  readonly backup?: BackupSettings;
   /** Auto-compaction; absent: off. */
   readonly autoCompaction?: AutoCompaction;
   /** The interval of the leader's corruption check; 0 or absent: off. */

@@ -101,6 +101,7 @@ async function start(
       progressNotifyMs: config.progressNotifyMs > 0 ? config.progressNotifyMs : undefined,
       forceNewCluster: config.forceNewCluster,
       autoCompaction: config.autoCompaction,
+      backup: config.backup,
       corruptCheckMs: config.corruptCheckMs,
       initialCorruptCheck: config.initialCorruptCheck,
       cachesRecords: true,

@@ -3,6 +3,7 @@
  * match on them.
  */
 import { isIP } from "node:net";
+import { type BackupSettings, backupSettingsOf } from "@quorate/backup/backup-settings";
 import { CodedError } from "@quorate/base";
 import type { HttpAccess } from "@quorate/etcd-api";
 import type { AutoCompaction } from "@quorate/replica";
@@ -55,6 +56,7 @@ export interface StoreConfig {
   readonly authToken: string;
   readonly authTokenTtlSeconds: number;
   readonly bcryptCost: number;
+  readonly backup: BackupSettings | undefined;
   readonly autoCompaction: AutoCompaction | undefined;
   /** Every feature gate by its name. */
   readonly features: Readonly<Record<string, boolean>>;
@@ -86,6 +88,17 @@ const ELECTION_MS_MAX = 50_000;
 /** Throws BAD_FLAGS. */
 export function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
+}
+
+function backupOf(values: GivenFlags): BackupSettings | undefined {
+  const text = (name: string) => (values.isGiven(name) ? values.text(name) : undefined);
+  const milliseconds = (name: string) => (values.isGiven(name) ? values.milliseconds(name) : undefined);
+  return backupSettingsOf({
+    url: text("backup-url"),
+    keyFile: text("backup-encryption-key-file"),
+    snapshotIntervalMs: milliseconds("backup-snapshot-interval"),
+    retentionMs: milliseconds("backup-retention"),
+  });
 }
 
 function checkBind(urls: readonly string[]): void {
@@ -269,6 +282,7 @@ export function storeConfigOf(values: GivenFlags): StoreConfig {
     authTokenTtlSeconds: values.number("auth-token-ttl"),
     bcryptCost: bcryptCostOf(values.number("bcrypt-cost")),
     autoCompaction: autoCompactionOf(values),
+    backup: backupOf(values),
     features,
     initialCorruptCheck: features.InitialCorruptCheck === true,
     corruptCheckMs: values.milliseconds("corrupt-check-time"),

@@ -3,6 +3,8 @@
  * (bbolt's freelist, the v2 store) are accepted and have no effect, so that scripts which set them keep
  * working; `EFFECTLESS` lists them, and the member logs a line for each that was given.
  */
+
+import { BACKUP_FLAG_HELP } from "@quorate/backup/backup-settings";
 import { ETCD_DEFAULTS, lookupTable } from "@quorate/base";
 import type { FlagKind, FlagSpec } from "./go-flags.ts";
 
@@ -255,12 +257,20 @@ export const EFFECTLESS: ReadonlySet<string> = new Set([
   ...["client-key-file"],
 ]);
 
+const BACKUP: Readonly<Record<string, Row>> = lookupTable({
+  "backup-url": ["text", "", BACKUP_FLAG_HELP.url],
+  "backup-encryption-key-file": ["text", "", BACKUP_FLAG_HELP.keyFile],
+  "backup-snapshot-interval": ["duration", "1h0m0s", BACKUP_FLAG_HELP.snapshotInterval],
+  "backup-retention": ["duration", "72h0m0s", BACKUP_FLAG_HELP.retention],
+});
+
 /** In the order of --help. */
 export const FLAG_GROUPS: readonly (readonly [heading: string, flags: Readonly<Record<string, Row>>])[] = [
   ["Member", MEMBER],
   ["Clustering", CLUSTERING],
   ["Security", SECURITY],
   ["Operation", OPERATION],
+  ["Continuous backup (not in etcd)", BACKUP],
 ];
 
 function specOf([kind, initial, description, choices]: Row): FlagSpec {

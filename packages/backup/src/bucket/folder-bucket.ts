@@ -1,0 +1,131 @@
+/**
+ * A folder as a `Bucket`. The folder itself is created at most once: if it disappears later, as an unmounted
+ * volume does, that is an outage and no reason to fill the disk below it.
+ */
+import { randomBytes } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { mkdir, open, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { CodedError, messageOf } from "@quorate/base";
+import { makeFolder, syncFolder } from "@quorate/host/write-file-atomically";
+import type { Bucket, BucketObject, Chunks } from "./bucket.ts";
+
+/** The folder, beside the objects of each top folder, in which they are written. */
+const UNFINISHED = "unfinished";
+
+function isAbsent(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException).code === "ENOENT";
+}
+
+/** Files are readable by their owner only. */
+export class FolderBucket implements Bucket {
+  readonly url: string;
+  #mayCreate: boolean;
+
+  constructor(folder: string, mayCreate: boolean) {
+    this.url = folder;
+    this.#mayCreate = mayCreate;
+  }
+
+  async put(name: string, chunks: Chunks): Promise<void> {
+    const path = join(this.url, name);
+    const unfinished = `${name.split("/")[0]}/${UNFINISHED}`;
+    const part = join(this.url, unfinished, randomBytes(8).toString("hex"));
+    try {
+      await this.#makeBelowRoot(dirname(name));
+      await this.#makeBelowRoot(unfinished);
+      const file = await open(part, "wx", 0o600);
+      try {
+        await writeFile(file, chunks);
+        await file.sync();
+      } finally {
+        await file.close();
+      }
+      await rename(part, path);
+      await syncFolder(dirname(path));
+    } catch (error) {
+      await rm(part, { force: true }).catch(() => {});
+      throw this.#failure(error);
+    }
+  }
+
+  async *get(name: string): AsyncGenerator<Uint8Array> {
+    try {
+      await this.#checkRoot();
+      yield* createReadStream(join(this.url, name), { highWaterMark: 2 ** 20 });
+    } catch (error) {
+      if (!isAbsent(error)) throw this.#failure(error);
+      throw new CodedError("BACKUP_MISSING", `${this.url}/${name} is missing`);
+    }
+  }
+
+  async *list(folder: string, after = ""): AsyncGenerator<BucketObject> {
+    const names = (await this.#names(folder)).map((name) => `${folder}/${name}`);
+    for (const name of names.filter((one) => one > after).sort()) {
+      const found = await this.#stat(name);
+      if (found?.isFile()) yield { name, bytes: found.size };
+    }
+  }
+
+  async folders(): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (const name of await this.#names("")) if ((await this.#stat(name))?.isDirectory()) found.push(name);
+    return found.sort();
+  }
+
+  async remove(name: string): Promise<void> {
+    await rm(join(this.url, name), { force: true }).catch((error: unknown) => {
+      throw this.#failure(error);
+    });
+  }
+
+  async removeUnfinished(folder: string, time: number): Promise<void> {
+    for await (const { name } of this.list(`${folder}/${UNFINISHED}`)) {
+      if (((await this.#stat(name))?.mtimeMs ?? time) < time) await this.remove(name);
+    }
+  }
+
+  close(): void {}
+
+  async #checkRoot(): Promise<void> {
+    if (this.#mayCreate) await makeFolder(this.url);
+    else if (!(await this.#stat(""))) {
+      const message = `the backup folder ${this.url} does not exist: check the path, or mount its volume`;
+      throw new CodedError("BACKUP_UNAVAILABLE", message);
+    }
+    this.#mayCreate = false;
+  }
+
+  /** Level by level, since a recursive `mkdir` would recreate a root that has just disappeared. */
+  async #makeBelowRoot(folder: string): Promise<void> {
+    if (folder === ".") return this.#checkRoot();
+    if (await this.#stat(folder)) return;
+    await this.#makeBelowRoot(dirname(folder));
+    await mkdir(join(this.url, folder), 0o700).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== "EEXIST") throw error;
+    });
+    await syncFolder(join(this.url, dirname(folder)));
+  }
+
+  async #names(folder: string): Promise<string[]> {
+    try {
+      await this.#checkRoot();
+      return await readdir(join(this.url, folder));
+    } catch (error) {
+      if (isAbsent(error)) return [];
+      throw this.#failure(error);
+    }
+  }
+
+  #stat(name: string) {
+    return stat(join(this.url, name)).catch((error: unknown) => {
+      if (!isAbsent(error)) throw this.#failure(error);
+      return undefined;
+    });
+  }
+
+  #failure(error: unknown): Error {
+    if (error instanceof CodedError) return error;
+    return new CodedError("BACKUP_UNAVAILABLE", `${this.url}: ${messageOf(error)}`, { cause: error });
+  }
+}
