@@ -1,7 +1,7 @@
 /**
  * Tries the live page in a Chromium of the PATH: `node scripts/check-page.ts [FOLDER]`. Fails where login,
- * permissions, URLs, Secrets, keyboard or users' text are wrong; prints the frame rate under load. FOLDER gets
- * screenshots.
+ * permissions, URLs, Secrets, keyboard or users' text are wrong; prints the frame rate under load. FOLDER
+ * gets screenshots.
  */
 import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

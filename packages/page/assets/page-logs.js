@@ -67,7 +67,8 @@ export async function showLogs(object, body, signal) {
     isDue = false;
   };
   const [pod, container] = chosen.split("/");
-  const query = `container=${container}&tailLines=${TAIL_LINES}&${route.previous ? "previous" : "follow"}=true`;
+  const mode = route.previous ? "previous" : "follow";
+  const query = `container=${container}&tailLines=${TAIL_LINES}&${mode}=true`;
   try {
     await readLines(`${path}/${pod}/log?${query}`, { accept: "*/*", signal }, (line) => {
       text += `${line}\n`;

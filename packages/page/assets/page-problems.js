@@ -13,6 +13,7 @@
  * @property {number} [appliedIndex]
  * @property {string[]} alarms
  * @property {string} [problem]
+ * @property {{ url: string, isUploading: boolean, until?: number, problem?: string }} [backup]
  */
 
 /** @type {Problem} */
@@ -39,8 +40,8 @@ export const LOGGED_OUT = {
 const ALARMS = new Map([
   [
     "NOSPACE",
-    "Writes that grow the store are rejected. Free disk space, delete objects or raise the quota; the alarm " +
-      "clears once there is room.",
+    "Writes that grow the store are rejected. Free disk space, delete objects or raise the quota; the " +
+      "alarm clears once there is room.",
   ],
   [
     "CORRUPT",
@@ -71,6 +72,7 @@ export function problemsOf(members, earlier = []) {
     problems.push({ tone: "bad", title: `Alarm: ${alarm}.`, advice });
   }
   if (!leader) return problems;
+  problems.push(...backupProblems(members, leader));
   const down = members.filter(({ role }) => role === "unknown");
   if (down.length > 0) {
     problems.push({
@@ -93,6 +95,27 @@ export function problemsOf(members, earlier = []) {
   return problems;
 }
 
+/**
+ * The leader uploads the continuous backup, so its status counts.
+ *
+ * @param {readonly Member[]} members
+ * @param {Member} leader
+ * @returns {Problem[]}
+ */
+function backupProblems(members, { name, backup }) {
+  if (!backup && members.some((member) => member.backup)) {
+    const title = `Nothing is backed up: the leader ${name} has no --backup-url.`;
+    return [{ tone: "bad", title, advice: "Restart it with the `--backup-url` of the other members." }];
+  }
+  if (!backup?.problem) return [];
+  const { url, until, problem } = backup;
+  const reach = until
+    ? `It can restore up to ${new Date(until).toISOString()}.`
+    : "It can restore nothing yet.";
+  const advice = `${reach} Check that ${name} can write to \`${url}\`; uploads resume by themselves.`;
+  return [{ tone: "bad", title: `The backup is behind or failing: ${problem}`, advice }];
+}
+
 /** @param {readonly Member[]} members @returns {Problem} */
 function leaderless(members) {
   const voters = members.filter(({ role }) => role !== "learner");
@@ -107,7 +130,7 @@ function leaderless(members) {
   }
   return {
     tone: "bad",
-    title: `The majority is lost: ${up} of ${voters.length} members up. Writes fail; what you see may be stale.`,
+    title: `The majority is lost: ${up} of ${voters.length} members up. Writes fail; reads may be stale.`,
     advice:
       `Start ${namesOf(down)} again, or repair the network to them: nothing else is needed. Only if their ` +
       "data is gone for good, use `quorate snapshot recover` and `quorate snapshot restore`.",

@@ -71,7 +71,8 @@ export function findResource(all, word) {
 
 /** @param {Resource} resource @param {string} namespace "" for all. */
 export function collectionPath({ root, plural, isNamespaced }, namespace) {
-  return `${root}${isNamespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : ""}/${plural}`;
+  const scope = isNamespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  return `${root}${scope}/${plural}`;
 }
 
 /** What the user may do in a namespace ("": in all). Where the server can't tell, everything is tried. */

@@ -30,7 +30,7 @@ test("what differs is shown with a few lines around it", async (t) => {
 
 const load = (name: string) => import(`../assets/page-${name}.js`);
 
-test("the banner names a lost majority, an election, an alarm, and members that are down or lag", async (t) => {
+test("the banner names a lost majority, alarms, a failing backup, and members down or behind", async (t) => {
   const { problemsOf } = await load("problems");
   const cluster = (...roles: string[]) =>
     roles.map((role, at) => ({
@@ -50,6 +50,11 @@ test("the banner names a lost majority, an election, an alarm, and members that 
   t.regex(titles(cluster("candidate", "follower", "unknown")), /^The cluster has no leader/);
   const full = cluster("leader", "follower", "unknown").map((one) => ({ ...one, alarms: ["NOSPACE"] }));
   t.regex(titles(full), /^Alarm: NOSPACE.\|No response from m3/);
+  const backedUp = (...backups: unknown[]) =>
+    healthy.map((one, which) => ({ ...one, backup: backups[which] }));
+  t.is(titles(backedUp({}, {}, {})), "");
+  t.is(titles(backedUp({ problem: "no space" }, {}, {})), "The backup is behind or failing: no space");
+  t.regex(titles(backedUp(undefined, {}, {})), /^Nothing is backed up: the leader m1/);
   const at = (...indexes: number[]) =>
     healthy.map((one, which) => ({ ...one, appliedIndex: indexes[which] }));
   t.is(titles(at(5000, 9, 4000), healthy), "");

@@ -35,10 +35,11 @@ async function addUser(user: string, flags: UserFlags): Promise<void> {
   const isReplaced = existsSync(file);
   await writeUserKubeconfig({ kubeconfig: resolve(kubeconfig), user, groups: group, file });
   const admin = shellWord(shownPath(resolve(kubeconfig)));
+  const groups = group.length > 0 ? ` of ${group.join(", ")}` : "";
   const subject = group.length > 0 ? `--group ${shellWord(group[0]!)}` : `--user ${shellWord(user)}`;
   process.stdout.write(
     `${[
-      `${isReplaced ? "Replaced" : "Made"} ${shownPath(file)} for ${user}${group.length > 0 ? ` of ${group.join(", ")}` : ""}.`,
+      `${isReplaced ? "Replaced" : "Made"} ${shownPath(file)} for ${user}${groups}.`,
       ...(isReplaced ? ["The certificate in the earlier file stays valid until it expires."] : []),
       "What roles are bound to the user decides what it may do, for example",
       `  kubectl --kubeconfig ${admin} create rolebinding ${shellWord(`${group[0] ?? user}-edit`)} \\`,
