@@ -7,8 +7,7 @@ import { basename, dirname, join } from "node:path";
 
 const FOLDER = ".test-groups";
 const GROUP_FILES_MAX = 12;
-/** Hooks apply to a whole process; a file may also ask for a process of its own, with a reason. */
-const RUNS_ALONE = /\btest\.(?:before|after)|^\/\/ Runs in its own process: /m;
+const RUNS_ALONE = /^\/\/ Runs in its own process: /m;
 const RUN_FILES = new URL("run-files.mjs", import.meta.url);
 
 function writeGroup(projectDir, name, files) {

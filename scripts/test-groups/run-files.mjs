@@ -1,6 +1,6 @@
 /**
  * Runs several test files in one AVA process, one after the other. Within a file all is as AVA does it: the
- * serial tests first, then the others at once. A printed duration includes the wait for the files before.
+ * hooks, the serial tests, then the others at once. A printed duration includes the wait for earlier files.
  */
 import { registerHooks } from "node:module";
 import { basename } from "node:path";
@@ -10,19 +10,38 @@ import { declared } from "./declare.mjs";
 
 const DECLARE = new URL("declare.mjs", import.meta.url).href;
 
-/** Declares tests that start once `before` has resolved; resolves when they and their teardowns have ended. */
-function declareAfter(before, name, tests) {
-  const ends = tests.map(({ title, run }) => {
-    const { promise, resolve } = Promise.withResolvers();
-    test(`${name} › ${title}`, async (t) => {
-      // Teardowns run in reverse order, so this one is the last.
-      t.teardown(resolve);
-      await before;
+/** Declares a test that starts after `turn`; resolves when it and its teardowns have ended. */
+function declareAfter(turn, title, run) {
+  const { promise, resolve } = Promise.withResolvers();
+  test(title, async (t) => {
+    // Teardowns run in reverse order, so this one is the last.
+    t.teardown(resolve);
+    await turn;
+    await run(t);
+  });
+  return promise;
+}
+
+/** Declares the tests of a file, to start after `start`; resolves when its last hook has ended. */
+function declareFile(start, name, declarations) {
+  const byType = Object.groupBy(declarations, ({ type }) => type);
+  const { skip = [], serial = [], concurrent = [], before = [], beforeEach = [], after = [] } = byType;
+  const runHooks = (hooks, t) => Promise.all(hooks.map(({ run }) => run(t)));
+  let context;
+  let turn = start;
+  const declare = ({ title, run }) =>
+    declareAfter(turn, `${name} › ${title}`, async (t) => {
+      // The first test lends its assertions to the hooks.
+      context ??= runHooks(before, t).then(() => t.context);
+      t.context = { ...(await context) };
+      await runHooks(beforeEach, t);
       await run(t);
     });
-    return promise;
-  });
-  return Promise.all([before, ...ends]);
+  for (const { title, run } of skip) test.skip(`${name} › ${title}`, run);
+  for (const one of serial) turn = declare(one);
+  const ended = Promise.all([turn, ...concurrent.map(declare)]).then(() => runHooks(after));
+  test.after.always(name, () => ended);
+  return ended.catch(() => "reported by the hook");
 }
 
 export async function runFiles(paths) {
@@ -30,18 +49,13 @@ export async function runFiles(paths) {
     resolve: (specifier, context, next) =>
       specifier === "ava" ? { url: DECLARE, shortCircuit: true } : next(specifier, context),
   });
-  const files = [];
+  const files = new Map();
   for (const path of paths) {
     await import(pathToFileURL(path).href);
     if (declared.length === 0) throw new Error(`${path} has no tests`);
-    files.push({ name: basename(path, ".test.ts"), tests: declared.splice(0) });
+    files.set(path, declared.splice(0));
   }
-
-  let before = Promise.resolve();
-  for (const { name, tests } of files) {
-    const { skip = [], serial = [], concurrent = [] } = Object.groupBy(tests, ({ mode }) => mode);
-    for (const { title, run } of skip) test.skip(`${name} › ${title}`, run);
-    for (const one of serial) before = declareAfter(before, name, [one]);
-    before = declareAfter(before, name, concurrent);
-  }
+  let start = Promise.resolve();
+  for (const [path, declarations] of files)
+    start = declareFile(start, basename(path, ".test.ts"), declarations);
 }
