@@ -16,6 +16,7 @@ import type { RequestInfo } from "./request/request-info.ts";
 import type { RequestQuery } from "./request/request-query.ts";
 import { userAgentName } from "./request/user-agent-name.ts";
 import type { WriteOptions } from "./request/write-options.ts";
+import { CONTENT_TYPES } from "./response/media-type.ts";
 import type { ResourceCodec } from "./response/resource-codec.ts";
 import { STAGE } from "./timing/stage-times.ts";
 
@@ -98,6 +99,7 @@ export class ResourceRequest {
       userExtra: this.user.extra,
       dryRun,
       admit,
+      asProtobuf: exchange.headers.accept?.startsWith(CONTENT_TYPES.protobuf) === true,
       pacer: exchange.pacer,
       warn: (text) => exchange.warn(text),
       committed: (took) => exchange.timing.committed(took),

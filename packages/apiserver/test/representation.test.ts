@@ -38,6 +38,46 @@ test("protobuf goes in and comes out with the same content as JSON", async (t) =
   t.is((decoded.items as unknown[]).length, 1);
 });
 
+test("an object that a protobuf client has written is the same to every reader and writer", async (t) => {
+  const { admin, started } = t.context;
+  const path = `${PODS}/stored`;
+  const stored = () => started.stores.store("", "pods").get("default", "stored");
+  const metadata = { name: "stored", labels: { stored: "a" }, annotations: { text: 'é "q" \\ \n<' } };
+  const { json: created } = await admin.post(PODS, { ...pod("stored"), metadata });
+  const patch = (body: unknown) =>
+    admin.request("PATCH", path, body, { "content-type": "application/merge-patch+json", accept: PROTOBUF });
+  await patch({});
+  t.deepEqual((await admin.get(path)).json, created, "a write without a change is none");
+  const events = admin.watch(`${PODS}?watch=1&labelSelector=stored%3Db`);
+  const changed = decodeProtobuf(schema, (await patch({ metadata: { labels: { stored: "b" } } })).bytes);
+  t.truthy((await stored()).message);
+  t.deepEqual((await admin.get(path)).json, changed);
+  t.deepEqual((await events.next()).value.object, changed);
+  t.deepEqual((await admin.put(path, changed)).json, changed);
+  const selected = `${PODS}?labelSelector=stored%3Db&fieldSelector=status.phase%3DPending,spec.nodeName%3D`;
+  t.deepEqual((await admin.get(selected, TABLE)).json.rows[0].object.metadata, changed.metadata);
+  await admin.patch(path, "merge", { metadata: { labels: { stored: "c" } } });
+  t.truthy((await stored()).message, "it stays in protobuf");
+  t.like((await events.next()).value, {
+    type: "DELETED",
+    object: { metadata: { labels: { stored: "b" }, resourceVersion: String((await stored()).revision) } },
+  });
+  await events.return(undefined);
+});
+
+test("a long list of objects in protobuf is converted to JSON as it is sent", async (t) => {
+  const { admin } = t.context;
+  const data = { text: "x".repeat(600_000) };
+  for (const name of ["long-a", "long-b"]) {
+    const metadata = { name, labels: { long: "yes" } };
+    await admin.post(CONFIG_MAPS, { ...configMap(name), metadata, data }, { accept: PROTOBUF });
+  }
+  const { kind: _kind, apiVersion: _version, ...item } = (await admin.get(`${CONFIG_MAPS}/long-b`)).json;
+  const { json } = await admin.get(`${CONFIG_MAPS}?labelSelector=long`);
+  t.is(json.items.length, 2);
+  t.deepEqual(json.items[1], item);
+});
+
 test("the client's order of preference counts", async (t) => {
   const { admin } = t.context;
   await admin.post(CONFIG_MAPS, configMap("choice"));

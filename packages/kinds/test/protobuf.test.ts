@@ -1,4 +1,4 @@
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, type KubernetesObject, objectJson, RAW_EXTENSION_PATHS } from "@quorate/object";
 import {
   checkObject,
   decodeProtobuf,
@@ -9,6 +9,7 @@ import {
   ITEM_HEAD_BYTES_MAX,
   parseApiVersion,
   protobufListFrame,
+  StoredMessages,
   unwrapProtobuf,
   writeItemHead,
 } from "@quorate/schema";
@@ -51,6 +52,39 @@ for (const [i, row] of readFixture<DecodeRow>("decode").entries()) {
     t.is(encodeProtobuf(schema, gvkOf(read), read).toString("base64"), row.proto!);
   });
 }
+
+test("a stored message gives the JSON, the values and the bytes that decoding it whole does", (t) => {
+  const rows = [...readFixture<CodecRow>("codec"), ...readFixture<DecodeRow>("decode")];
+  for (const { proto } of rows) {
+    if (proto === undefined) continue;
+    const read = decodeProtobuf(schema, Buffer.from(proto, "base64"));
+    const gvk = gvkOf(read);
+    const isStored = schema.findResourceOfKind(gvk.group, gvk.version, gvk.kind) !== undefined;
+    if (!isStored || !read.metadata || RAW_EXTENSION_PATHS.has(`${gvk.group}/${gvk.kind}`)) continue;
+    if (gvk.group === "apiextensions.k8s.io") continue;
+    const messages = new StoredMessages(schema, gvk);
+    t.is(messages.served(Buffer.from(proto, "base64"), 7), undefined, "kube-apiserver's value is not ours");
+    const stored = messages.encode(read as unknown as KubernetesObject);
+    const message = messages.withVersion(messages.served(stored, 7)!, 1234);
+    const whole = decodeProtobuf(schema, stored);
+    (whole.metadata as JsonObject).resourceVersion = "1234";
+    t.deepEqual(message, encodeMessage(schema.typeOf(gvk), whole, resolve));
+    const object = messages.decode(message) as unknown as JsonObject;
+    t.deepEqual(object, whole);
+    // Keys such as "1" come first in a JavaScript object.
+    t.is(
+      objectJson(JSON.parse(messages.json(message).toString())),
+      objectJson(JSON.parse(objectJson(object))),
+    );
+    t.deepEqual(
+      JSON.parse(messages.metadataJson(message).toString()),
+      JSON.parse(objectJson(whole.metadata)),
+    );
+    for (const [name, value] of Object.entries(whole.metadata as JsonObject)) {
+      t.deepEqual(messages.valueAt(message, `metadata.${name}`), value);
+    }
+  }
+});
 
 const configMap = { group: "", version: "v1", kind: "ConfigMap" };
 const small: JsonObject = { metadata: { name: "a", uid: "x" }, data: { k: "v" } };

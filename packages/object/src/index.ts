@@ -12,7 +12,6 @@ export { KUBECTL, lastAppliedFields, withLastApplied } from "./apply/last-applie
 export {
   differOnlyInTime,
   type FieldOwner,
-  freezeFields,
   isReset,
   lastOfEachOwner,
   type OwnedFields,
@@ -34,7 +33,9 @@ export {
 export { mergeValues } from "./apply/merge-values.ts";
 export { ItemError } from "./apply/path-element.ts";
 export { ownershipAfterScale, scaleOwnership } from "./apply/scale-ownership.ts";
+export { parseFieldSet, sharedFieldSetText, shareFieldSet } from "./apply/shared-field-sets.ts";
 export { bindNamespace } from "./bind-namespace.ts";
+export { cloneObject } from "./clone-object.ts";
 export { type ContinueToken, decodeContinue, encodeContinue } from "./continue-token.ts";
 export { parseCronSchedule } from "./cron-schedule.ts";
 export { ERROR_CHARACTERS_MAX, ERRORS_MAX, errorTexts, MORE_ERRORS } from "./error-limit.ts";

@@ -7,7 +7,7 @@ import type { StoredObject } from "./stored-object.ts";
 
 /** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. Neither may throw. */
 export interface IndexHandlers {
-  readonly set: (key: string, object: StoredObject) => void;
+  readonly set: (key: string, object: StoredObject, previous?: StoredObject) => void;
   readonly remove: (key: string) => void;
 }
 
@@ -22,10 +22,10 @@ export class IndexInformer {
   constructor(options: InformerOptions, handlers: IndexHandlers) {
     this.#handlers = handlers;
     this.#follower = new ObjectInformer(options, {
-      seen: (object) => {
+      seen: (object, previous) => {
         const key = keyOf(object);
         this.#deliveredIn.set(key, this.#round);
-        handlers.set(key, object);
+        handlers.set(key, object, previous);
       },
       gone: (object) => this.#forget(keyOf(object)),
       restarted: () => this.#beginRound(),

@@ -10,8 +10,8 @@ import type { StoredObject } from "./stored-object.ts";
 
 /** Called in the order of the changes, within one turn for a batch; they must not throw. */
 export interface InformerHandlers {
-  /** An object was added or updated. */
-  readonly seen: (object: StoredObject) => void;
+  /** An object was added or updated; `previous` is what was delivered of it last, if that is known. */
+  readonly seen: (object: StoredObject, previous?: StoredObject) => void;
   /** An object was deleted; `object` is its last state. */
   readonly gone?: (object: StoredObject) => void;
   /** A relist begins: all objects are delivered again. */
@@ -179,7 +179,7 @@ export class ObjectInformer {
   }
 
   #deliver(events: readonly WatchEvent[], watch: ObjectWatch, run: number): boolean {
-    for (const { type, object } of events) {
+    for (const { type, object, previous } of events) {
       if (type === "ERROR") {
         watch.close();
         this.#watch = undefined;
@@ -187,7 +187,7 @@ export class ObjectInformer {
         return false;
       }
       if (type === "DELETED") this.#handlers.gone?.(object);
-      else if (type !== "BOOKMARK") this.#handlers.seen(object);
+      else if (type !== "BOOKMARK") this.#handlers.seen(object, previous);
     }
     return true;
   }

@@ -40,9 +40,6 @@ export interface CompanionWrite {
 /** Bound: attempts of a write that a leader change interrupted. */
 const TRIES_MAX = 3;
 
-const UID = '"uid":"';
-const QUOTE = '"';
-
 interface Tried {
   readonly response: TxnResponse;
   /** An earlier attempt may have been applied. */
@@ -95,6 +92,11 @@ export class ObjectWriter {
     return this.#cache.prefix;
   }
 
+  /** Whether the resource can be stored as protobuf. */
+  get takesProtobuf(): boolean {
+    return this.#cache.messages !== undefined;
+  }
+
   create(key: string, stored: Buffer, companions?: readonly CompanionWrite[]): Promise<WriteOutcome> {
     return this.replace(key, stored, 0, companions);
   }
@@ -102,12 +104,12 @@ export class ObjectWriter {
   /** Writes where the key still has `revision`. */
   async replace(
     key: string,
-    json: Buffer,
+    value: Buffer,
     revision: number,
     companions: readonly CompanionWrite[] = [],
   ): Promise<WriteOutcome> {
     this.#requireWritable?.();
-    const stored = this.#compact(json);
+    const stored = this.#compact(value);
     const tried = await this.#put(key, stored, revision, companions);
     const { response, isRepeated } = tried;
     if (response.succeeded) {
@@ -122,9 +124,11 @@ export class ObjectWriter {
     // An earlier attempt may have succeeded. The value holds a uid or the state it replaces, so these bytes
     // are ours.
     if (stored.equals(kv.value)) return this.#written(key, kv.modRevision, stored);
-    if (revision === 0 && holdsSameUid(json, kv.value)) return this.#written(key, kv.createRevision, stored);
-    if (revision === 0) return { written: false, current: this.#objectOf(key, kv) };
-    throw statusOfKvError(tried.lastError);
+    if (revision !== 0) throw statusOfKvError(tried.lastError);
+    // The uid is spelled alike in JSON and protobuf.
+    const uid = this.unstoredObject(key, 0, stored).metadataValue("uid");
+    if (uid && Buffer.from(kv.value).includes(uid)) return this.#written(key, kv.createRevision, stored);
+    return { written: false, current: this.#objectOf(key, kv) };
   }
 
   /** Deletes where the key still has `revision`. */
@@ -207,6 +211,11 @@ export class ObjectWriter {
     return this.#cache.known(key, revision, stored);
   }
 
+  /** What `stored` would be at a revision. */
+  unstoredObject(key: string, revision: number, stored: Buffer): CachedObject {
+    return this.#cache.objectOf(key, revision, stored);
+  }
+
   #objectOf(key: string, kv: KeyValue): CachedObject {
     return this.#cache.known(key, kv.modRevision, kv.value);
   }
@@ -251,13 +260,6 @@ function guarded(
     } else success.push({ op: "delete-range", request: { key: other } });
   }
   return { compare, success, failure: [{ op: "range", request: { key } }] };
-}
-
-/** Whether our JSON and a stored value, in JSON or protobuf, are states of one object. */
-function holdsSameUid(ours: Buffer, theirs: Uint8Array): boolean {
-  const at = ours.indexOf(UID);
-  if (at < 0) return false;
-  return Buffer.from(theirs).includes(ours.subarray(at + UID.length, ours.indexOf(QUOTE, at + UID.length)));
 }
 
 function rangedKv(response: TxnResponse): KeyValue | undefined {

@@ -5,17 +5,21 @@
 
 import { applyDefaults, convert, nameClaimTemplates, readOldVersion } from "@quorate/kinds";
 import {
+  type GroupVersionKind,
   type JsonObject,
   type KubernetesObject,
   parseJson,
+  RAW_EXTENSION_PATHS,
   rememberSentRawExtensions,
 } from "@quorate/object";
 import {
   apiVersionOf,
   decodeProtobuf,
+  hasProtobuf,
   isProtobuf,
   type ResourceTable,
   type SchemaRegistry,
+  StoredMessages,
   unwrapProtobuf,
 } from "@quorate/schema";
 import type { ForeignReader } from "./cache/cached-object.ts";
@@ -29,6 +33,7 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
   const gvk = { ...resource.storage, kind: resource.kind };
   const apiVersion = apiVersionOf(gvk.group, gvk.version);
   const isCustom = resource.customKind !== undefined;
+  const messages = isCustom || !fitsProtobuf(schema, gvk) ? undefined : new StoredMessages(schema, gvk);
   const decode = (value: Uint8Array): KubernetesObject => {
     if (isEncryptedValue(value)) throw new Error(ENCRYPTED);
     if (isProtobuf(value)) {
@@ -56,11 +61,22 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
     const now = object.metadata.creationTimestamp ?? "";
     applyDefaults(schema.typeOf(gvk), own, (ref) => schema.resolve(ref), { now, gates: schema.gates });
     nameClaimTemplates(own as unknown as KubernetesObject);
-    return encodeStored(own as unknown as KubernetesObject);
+    const defaulted = own as unknown as KubernetesObject;
+    return messages && isProtobuf(value) ? messages.encode(defaulted) : encodeStored(defaulted);
   };
   if (isCustom) return read;
   // Versions of built-in kinds differ in more than their name.
   return Object.assign(read, {
+    messages,
     head: Buffer.from(`{"kind":"${resource.kind}","apiVersion":"${apiVersion}",`),
   });
+}
+
+/**
+ * Only our JSON keeps the line breaks of a RawExtension, and the `kind` of a StatefulSet's claim templates.
+ * kube-apiserver stores CRDs as JSON too.
+ */
+function fitsProtobuf(schema: SchemaRegistry, gvk: GroupVersionKind): boolean {
+  if (gvk.group === "apiextensions.k8s.io" || gvk.kind === "StatefulSet") return false;
+  return !RAW_EXTENSION_PATHS.has(`${gvk.group}/${gvk.kind}`) && hasProtobuf(schema, gvk);
 }

@@ -1,6 +1,6 @@
 /**
  * The interface between the API server and the objects: one `ResourceStore` a resource, the same for built-in
- * and custom kinds. Reads return bytes (`StoredObject.json`), never re-encoded; writes take decoded objects,
+ * and custom kinds. Reads return the stored bytes (`StoredObject`); writes take decoded objects,
  * those of built-in kinds in the version that is stored. `contract/` has the contract suite.
  */
 
@@ -65,6 +65,8 @@ export interface WatchEvent {
   readonly type: WatchEventType;
   readonly revision: number;
   readonly object: StoredObject;
+  /** For a MODIFIED event of a built-in resource: the object before the change. */
+  readonly previous?: StoredObject | undefined;
   frame(form: string, encode: (type: WatchEventType, object: StoredObject) => Buffer): Buffer;
 }
 
@@ -99,6 +101,8 @@ export interface WriteContext extends Omit<StrategyContext, "gates"> {
    * manager.
    */
   readonly manager?: string;
+  /** The client reads protobuf, so the object is stored as protobuf, by this write and all later ones. */
+  readonly asProtobuf?: boolean;
   /** Receives the latency breakdown of each write, as far as the store reports it. */
   readonly committed?: (took: CommitTimes | undefined) => void;
   /** Spreads a large write over several turns of the event loop; absent: it runs in one go. */

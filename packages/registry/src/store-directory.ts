@@ -241,9 +241,12 @@ export class StoreDirectory {
       trackFields: fieldTracker(schema, resource),
       dryObject: (key: string, object: KubernetesObject) => cache.dryObject(key, object),
       cached: (key: string) => cache.tree.get(key),
-      decode: ({ json }: CachedObject) =>
-        rememberStoredRawExtensions(fieldSets.parse(json.toString("utf8")), json),
-      encode: encodeStored,
+      decode: (object: CachedObject) => {
+        if (object.message) return object.decode();
+        const { json } = object;
+        return rememberStoredRawExtensions(fieldSets.parse(json.toString("utf8")), json);
+      },
+      encode: (object, asProtobuf) => (asProtobuf && cache.messages?.encode(object)) || encodeStored(object),
       isStale: isStale && ((key: string) => isStale(cache.prefix + key)),
     };
     const watcher = new ObjectWatcher(base, resource, kind);

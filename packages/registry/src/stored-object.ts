@@ -1,11 +1,5 @@
 /** An object as the stores return it: its served bytes, decoded only on demand. */
-import type { KubernetesObject } from "@quorate/object";
-
-/** The bytes from `start` to before `end`. */
-export interface ByteRange {
-  readonly start: number;
-  readonly end: number;
-}
+import type { JsonValue, KubernetesObject, ObjectMeta } from "@quorate/object";
 
 /** One object revision, shared by get, list and watch. Immutable. */
 export interface StoredObject {
@@ -13,13 +7,23 @@ export interface StoredObject {
   readonly name: string;
   /** mod_revision of its key: the object's resourceVersion. */
   readonly revision: number;
-  /** JSON as served in the storage version, resourceVersion spliced in. Must not be changed. */
+  /** The size of what is held: `message` if there is one, else `json`. */
+  readonly bytes: number;
+  /** The protobuf message as served in the storage version, if it is stored so. Must not be changed. */
+  readonly message: Buffer | undefined;
+  /** JSON as served in the storage version; written anew from `message` each time. Must not be changed. */
   readonly json: Buffer;
-  /** Where the value of `metadata` lies in `json`. */
-  readonly metadataRange: ByteRange;
+  /** The value of `metadata` in `json`. */
+  readonly metadataJson: Buffer;
+  /** Decodes only the value at a path such as `spec.nodeName`. */
+  valueAt(path: string): JsonValue | undefined;
+  /** Decodes only one field of the metadata. */
+  metadataValue<Name extends keyof ObjectMeta>(name: Name): ObjectMeta[Name] | undefined;
+  /** The encoded struct, list or map at a path: equal bytes mean equal values. */
+  bytesAt(path: string): Buffer | undefined;
   /** A fresh decoded copy, which the caller may change. */
   decode(): KubernetesObject;
-  /** As `decode`, with an empty `metadata.managedFields`. */
+  /** As `decode`, with empty or absent `metadata.managedFields`. */
   decodeWithoutManagedFields(): KubernetesObject;
   /**
    * Encoded once for each (group version, media type), then shared; `encode` makes the bytes on the first

@@ -124,7 +124,7 @@ test("an object whose JSON is beyond the store's limit is stored as protobuf", a
   const same = await store.update("n", "a", (current) => current!, context("n"));
   t.is(same.object.revision, made.revision, "a no-op update writes nothing");
   await store.update("n", "a", (current) => ({ ...current!, data: { rows: "" } }), context("n"));
-  t.false(await isStoredAsProtobuf());
+  t.deepEqual((await store.get("n", "a")).decode().data, { rows: "" });
 });
 
 test("an unsafe deletion removes what can't be read, and nothing else", async (t) => {

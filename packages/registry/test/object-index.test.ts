@@ -62,8 +62,7 @@ test(`a value read from bytes is that of the decoded object (seed ${SEED})`, (t)
     fc.property(struct, struct, key, (before, spec, name) => {
       const cached = new CachedObject("", "a", 1, Buffer.from(goJson({ metadata: before, spec })));
       t.deepEqual(cached.valueAt(`spec.${name}`), cached.decode().spec![name]);
-      const { start, end } = cached.metadataRange;
-      t.is(cached.json.toString("utf8", start, end), goJson(before));
+      t.is(cached.metadataJson.toString(), goJson(before));
     }),
     { seed: SEED, numRuns: 300 },
   );

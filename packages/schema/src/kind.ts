@@ -213,3 +213,6 @@ export interface GroupTable {
   readonly group: string;
   readonly versions: readonly VersionTable[];
 }
+
+/** The field set of an entry of managedFields. */
+export const FIELDS_V1: TypeName = "io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1";

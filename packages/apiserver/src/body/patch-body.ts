@@ -10,6 +10,7 @@ import {
   applyStrategicMergePatch,
   badRequest,
   cloneJson,
+  cloneObject,
   decodeJsonPatch,
   type GroupVersionKind,
   goJsonError,
@@ -98,14 +99,8 @@ export class PatchBody {
    * them alone.
    */
   copyOf(live: KubernetesObject): KubernetesObject {
-    const { managedFields } = live.metadata;
-    if (managedFields === undefined || this.#changesOwnership) {
-      return cloneJson(live as unknown as JsonObject) as unknown as KubernetesObject;
-    }
-    const metadata = { ...live.metadata, managedFields: undefined };
-    const copy = cloneJson({ ...live, metadata } as unknown as JsonObject) as unknown as KubernetesObject;
-    copy.metadata.managedFields = managedFields;
-    return copy;
+    if (!this.#changesOwnership) return cloneObject(live);
+    return cloneJson(live as unknown as JsonObject) as unknown as KubernetesObject;
   }
 
   /**

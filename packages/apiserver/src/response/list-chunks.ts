@@ -77,6 +77,22 @@ function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]
   yield chunk.subarray(0, at);
 }
 
+/** A list in JSON whose items are converted as they are sent, so that it is never in memory as a whole. */
+export function* convertedListChunks(codec: ResourceCodec, result: ListResult): Generator<Buffer> {
+  const out = new ChunkWriter();
+  out.write(listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result)));
+  let before = "{";
+  for (const item of result.items) {
+    const json = codec.json(item);
+    out.writeText(before);
+    out.write(json.subarray(codec.itemOffset(json)));
+    before = ",{";
+    if (out.hasFull) yield* out.take();
+  }
+  out.write(TAIL);
+  yield* out.end();
+}
+
 /** PartialObjectMetadataList: the metadata is cut from the bytes of each object. */
 export function* partialListChunks(
   codec: ResourceCodec,

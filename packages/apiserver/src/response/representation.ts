@@ -23,7 +23,7 @@ import {
 } from "@quorate/schema";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
-import { jsonListBody, listMetadata, partialListChunks } from "./list-chunks.ts";
+import { convertedListChunks, jsonListBody, listMetadata, partialListChunks } from "./list-chunks.ts";
 import { CONTENT_TYPES, type MediaType, negotiate, type Offer, wantsPretty } from "./media-type.ts";
 import { isLargeYaml, largeYamlBody, objectBody } from "./object-body.ts";
 import { protobufListChunks } from "./protobuf-list-chunks.ts";
@@ -33,6 +33,8 @@ import { type Chunk, sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
 import { prettyListChunks, yamlListChunks } from "./text-list-chunks.ts";
 
+/** Bound: bytes of objects that are converted to JSON in one turn. */
+const CONVERTED_BYTES_MAX = 1 << 20;
 /** Bound: how long objects are encoded to protobuf before other work may run. */
 const ENCODING_MS = 1;
 const ENCODED_AT_ONCE = 64;
@@ -188,7 +190,7 @@ export class Representation {
         isLargeYaml(json, media) ? await largeYamlBody(json) : objectBody(json, media),
       );
     }
-    if (media.encoding === "protobuf" || media.form === "")
+    if (media.encoding === "protobuf" || (media.form === "" && !needsConverting(codec, result)))
       return this.#sendItems(exchange, result, codec, media);
     return this.#sendChunks(exchange, media, this.#listChunks(exchange, result, codec, media));
   }
@@ -235,7 +237,7 @@ export class Representation {
     }
     if (media.form === "PartialObjectMetadataList")
       return joined(partialListChunks(codec, result, media.metaVersion));
-    return chunksOf(jsonListBody(codec, result.items), result);
+    return joined(convertedListChunks(codec, result));
   }
 
   #sendWhole(exchange: Exchange, media: MediaType, body: Buffer): Promise<void> | void {
@@ -266,6 +268,13 @@ export class Representation {
       chunks: (head) => protobufListChunks({ head, tail }, messages),
     };
   }
+}
+
+/** Whether so much of a list has to be converted to JSON that other requests must run in between. */
+function needsConverting(codec: ResourceCodec, { items }: ListResult): boolean {
+  let bytes = 0;
+  for (const item of items) if (!codec.holdsJson(item)) bytes += item.bytes;
+  return bytes > CONVERTED_BYTES_MAX;
 }
 
 function chunksOf(body: ListBody, result: ListResult): Chunks {

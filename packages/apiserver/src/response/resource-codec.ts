@@ -67,6 +67,11 @@ export class ResourceCodec {
     return this.#isStorage ? stored.json : stored.encoded(this.#jsonForm, this.#encodeJson);
   }
 
+  /** Whether `json` of an object costs nothing. */
+  holdsJson(stored: StoredObject): boolean {
+    return this.#isStorage ? stored.message === undefined : stored.findEncoded(this.#jsonForm) !== undefined;
+  }
+
   /** The object decoded in the version of the resource; a fresh copy. */
   decode(stored: StoredObject): KubernetesObject {
     return this.versioned(stored.decode());
@@ -87,20 +92,18 @@ export class ResourceCodec {
 
   /** The protobuf message without its envelope. Shared: must not be changed. */
   message(stored: StoredObject): Buffer {
-    return stored.encoded(this.#messageForm, this.#encodeMessage);
+    return (this.#isStorage && stored.message) || stored.encoded(this.#messageForm, this.#encodeMessage);
   }
 
   /** The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. */
   partialMessage(stored: StoredObject): Buffer {
-    const message = stored.findEncoded(this.#messageForm);
+    const message = (this.#isStorage && stored.message) || stored.findEncoded(this.#messageForm);
     return message ? firstField(message) : stored.encoded(this.#partialForm, this.#encodePartial);
   }
 
   /** The value of `metadata` in the version of the resource. Shared: must not be changed. */
   metadataJson(stored: StoredObject): Buffer {
-    if (!this.#isStorage) return Buffer.from(goJson(this.decode(stored).metadata));
-    const { start, end } = stored.metadataRange;
-    return stored.json.subarray(start, end);
+    return this.#isStorage ? stored.metadataJson : Buffer.from(goJson(this.decode(stored).metadata));
   }
 
   /** As `decode`, without the managed fields: up to half of an object, and in no built-in column. */

@@ -72,7 +72,7 @@ export function* tableChunks(
       out.writeText(isWhole ? "}" : "}}");
     }
     if (out.hasFull) yield* out.take();
-    decodedBytes += item.json.length;
+    decodedBytes += item.bytes;
     if (decodedBytes < DECODED_BYTES_MAX) continue;
     decodedBytes = 0;
     yield nextTurn(NOTHING);

@@ -81,15 +81,15 @@ export class GarbageCollector implements Controller {
   /** Reads the watch cache. A change that it lacks arrives as an event and is handled then. */
   async #isSettled({ group, resource, namespace, name }: ObjectName): Promise<boolean> {
     const store = this.#context.stores.store(group, resource);
-    const metadata = (await findObject(store, namespace, name, true))?.decode().metadata;
-    if (!metadata || metadata.deletionTimestamp) return false;
-    return this.#lookup.areSolidInCache(namespace, metadata.ownerReferences ?? []);
+    const object = await findObject(store, namespace, name, true);
+    if (!object || object.metadataValue("deletionTimestamp")) return false;
+    return this.#lookup.areSolidInCache(namespace, object.metadataValue("ownerReferences") ?? []);
   }
 
   async #read(name: ObjectName): Promise<Item | undefined> {
     const store = this.#context.stores.store(name.group, name.resource);
     const found = await findObject(store, name.namespace, name.name);
-    const metadata = found?.decode().metadata;
+    const metadata = found?.decodeWithoutManagedFields().metadata;
     return metadata?.uid ? { ...name, store, uid: metadata.uid, metadata } : undefined;
   }
 

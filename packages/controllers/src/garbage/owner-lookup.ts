@@ -100,6 +100,8 @@ function isWaiting({ deletionTimestamp, finalizers }: ObjectMeta): boolean {
   return deletionTimestamp !== undefined && (finalizers?.includes(FOREGROUND) ?? false);
 }
 
-function metadataOf(object: StoredObject) {
-  return object.decode().metadata;
+function metadataOf(object: StoredObject): ObjectMeta {
+  const deletionTimestamp = object.metadataValue("deletionTimestamp");
+  const finalizers = deletionTimestamp === undefined ? undefined : object.metadataValue("finalizers");
+  return { uid: object.metadataValue("uid"), deletionTimestamp, finalizers };
 }

@@ -3,6 +3,7 @@
  * objects with owner references, objects with a foreground or orphan finalizer, and dependents of deleted
  * owners.
  */
+import { jsonEqual } from "@quorate/object";
 import { ObjectInformer, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
@@ -11,9 +12,6 @@ import { graphKeyOf, resourceKeyOf } from "./graph-key.ts";
 import type { OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN } from "./owner-lookup.ts";
 
-/** Searched for in an object's bytes, so that the many irrelevant objects are never decoded. */
-const OWNERS_MARK = Buffer.from('"ownerReferences"');
-const DELETION_MARK = Buffer.from('"deletionTimestamp"');
 /** Events are many, short-lived, and own nothing. */
 const IGNORED = "/events";
 const CRDS = "apiextensions.k8s.io/customresourcedefinitions";
@@ -102,10 +100,13 @@ export class OwnerWatch {
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
-    const hasOwners = object.json.includes(OWNERS_MARK);
-    if (!hasOwners && !known && !object.json.includes(DELETION_MARK)) return;
-    const { uid = "", ownerReferences = [], finalizers = [], deletionTimestamp } = object.decode().metadata;
-    const isDeletingDependents = deletionTimestamp !== undefined && finalizers.includes(FOREGROUND);
+    const ownerReferences = object.metadataValue("ownerReferences") ?? [];
+    const isTerminating = object.metadataValue("deletionTimestamp") !== undefined;
+    if (ownerReferences.length === 0 && !known && !isTerminating) return;
+    // Most changes of a dependent, such as a pod's status, are of no concern.
+    if (known && !isTerminating && jsonEqual(known.owners, ownerReferences)) return;
+    const finalizers = (isTerminating && object.metadataValue("finalizers")) || [];
+    const isDeletingDependents = finalizers.includes(FOREGROUND);
     if (ownerReferences.length > 0) {
       graph.set({ key, resourceKey, owners: ownerReferences, isDeletingDependents });
     } else {
@@ -113,11 +114,11 @@ export class OwnerWatch {
     }
     if (known) this.#wakeOwners(known.owners);
     if (isDeletingDependents) {
+      const uid = object.metadataValue("uid") ?? "";
       this.#waiting.set(uid, key);
       for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
     }
-    const isOrphaning = deletionTimestamp !== undefined && finalizers.includes(ORPHAN);
-    if (isDeletingDependents || isOrphaning || ownerReferences.length > 0) due(key);
+    if (isDeletingDependents || finalizers.includes(ORPHAN) || ownerReferences.length > 0) due(key);
   }
 
   #gone(resourceKey: string, object: StoredObject): void {
@@ -128,7 +129,7 @@ export class OwnerWatch {
     graph.remove(key);
     if (known) this.#wakeOwners(known.owners);
     if (graph.size === 0 && this.#waiting.size === 0) return;
-    const { uid = "" } = object.decode().metadata;
+    const uid = object.metadataValue("uid") ?? "";
     this.#waiting.delete(uid);
     for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
   }

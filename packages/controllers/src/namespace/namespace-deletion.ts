@@ -31,9 +31,6 @@ const FINALIZER = "kubernetes";
 const REQUEUE_MIN_MS = 500;
 const REQUEUE_MAX_MS = 8_000;
 
-/** Whether an encoded namespace may be terminating; it is decoded only then. */
-const DELETION = Buffer.from('"deletionTimestamp"');
-
 /** Finalizes every terminating namespace, including those deleted before it started. */
 export class NamespaceDeletion implements Controller {
   readonly name = "namespace-controller";
@@ -64,7 +61,7 @@ export class NamespaceDeletion implements Controller {
       { store: this.#namespaces, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {
-          if (object.json.includes(DELETION)) queue.addAfter(object.name, this.#options.settleMs);
+          if (object.metadataValue("deletionTimestamp")) queue.addAfter(object.name, this.#options.settleMs);
         },
         gone: (object) => this.#attempts.delete(object.name),
       },

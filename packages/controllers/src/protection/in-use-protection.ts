@@ -22,7 +22,6 @@ export interface InUseProtectionOptions {
 }
 
 const CONCURRENCY = 5;
-const DELETION = Buffer.from('"deletionTimestamp"');
 
 /** Removes the finalizer from objects that are being deleted and are not in use. */
 export class InUseProtection implements Controller {
@@ -55,8 +54,8 @@ export class InUseProtection implements Controller {
     const own = new ObjectInformer(
       { store: this.#store, clock, log },
       {
-        seen: ({ json, namespace, name }) => {
-          if (json.includes(DELETION)) queue.add(`${namespace}/${name}`);
+        seen: (object) => {
+          if (object.metadataValue("deletionTimestamp")) queue.add(`${object.namespace}/${object.name}`);
         },
         gone: ({ namespace, name }) => this.#held.delete(`${namespace}/${name}`),
       },

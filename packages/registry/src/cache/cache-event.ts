@@ -24,6 +24,10 @@ export class TypedEvent implements WatchEvent {
     this.object = object;
   }
 
+  get previous(): StoredObject | undefined {
+    return this.change?.previous;
+  }
+
   frame(form: string, encode: (type: WatchEventType, object: StoredObject) => Buffer): Buffer {
     let frame = this.#frames?.get(form);
     if (!frame) {

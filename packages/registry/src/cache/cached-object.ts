@@ -1,6 +1,6 @@
 /**
- * One object revision in the watch cache: its served bytes, plus the few decoded values that selectors
- * needed. Everything is computed on first use and then shared by get, list and watch.
+ * One object revision in the watch cache: its served bytes, in JSON or protobuf as it is stored, plus the few
+ * decoded values that selectors needed. Everything is computed on first use and then shared by get, list and watch.
  */
 
 import { BytePool, messageOf } from "@quorate/base";
@@ -9,27 +9,31 @@ import {
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
+  type ObjectMeta,
   objectJson,
   parseJson,
   rememberStoredRawExtensions,
 } from "@quorate/object";
-import type { Kind, KindVersions } from "@quorate/schema";
-import type { ByteRange, StoredObject } from "../stored-object.ts";
+import type { Kind, KindVersions, StoredMessages } from "@quorate/schema";
+import type { StoredObject } from "../stored-object.ts";
 import { pathOf, valueEnd } from "./json-bytes.ts";
-import { readLabels } from "./read-labels.ts";
+import { readLabels, readMessageLabels } from "./read-labels.ts";
 import {
   inStoredOrder,
   isEncryptedValue,
+  isStoredAs,
   metadataOffset,
   replaceVersion,
   spliceVersion,
 } from "./stored-bytes.ts";
 
-/** Converts a value that another server stored (protobuf, other field order) to our JSON form; may throw. */
+/** Converts a value that another server stored (undefaulted, other field order) to ours; may throw. */
 export interface ForeignReader {
   (value: Uint8Array): Buffer;
   /** The prefix of values in our own encoding; absent: that of any object. */
   readonly head?: Buffer;
+  /** Absent if the resource is stored only as JSON. */
+  readonly messages?: StoredMessages | undefined;
 }
 
 /** An object converted to versions of a custom resource, by apiVersion. */
@@ -65,6 +69,8 @@ export class CachedObject implements StoredObject {
   /** As served; if `#foreign` is set, as another server stored them. */
   #bytes: Buffer;
   #foreign: ForeignReader | undefined;
+  /** Set if the bytes are a protobuf message. */
+  #messages: StoredMessages | undefined;
   #labels: Labels | null = null;
   #fields: Field | undefined;
   #metadataEnd = 0;
@@ -87,9 +93,20 @@ export class CachedObject implements StoredObject {
     foreign: ForeignReader,
     pool: BytePool,
   ): CachedObject {
-    const offset = metadataOffset(stored, foreign.head);
-    if (offset < 0) return new CachedObject(namespace, name, revision, pool.copy(stored), foreign);
-    return new CachedObject(namespace, name, revision, spliceVersion(stored, offset, revision, pool));
+    const object = new CachedObject(namespace, name, revision, stored, foreign);
+    if (!object.#adopt(stored, foreign, pool)) object.#bytes = pool.copy(stored);
+    return object;
+  }
+
+  /** Takes a value in one of our encodings; false for any other. */
+  #adopt(stored: Buffer, { head, messages }: ForeignReader, pool: BytePool): boolean {
+    const message = messages?.served(stored, this.revision, pool);
+    const offset = message ? 0 : metadataOffset(stored, head);
+    if (offset < 0) return false;
+    this.#bytes = message ?? spliceVersion(stored, offset, this.revision, pool);
+    this.#messages = message && messages;
+    this.#foreign = undefined;
+    return true;
   }
 
   get key(): string {
@@ -97,8 +114,17 @@ export class CachedObject implements StoredObject {
   }
 
   get json(): Buffer {
+    return this.#ownMessages?.json(this.#bytes) ?? this.#bytes;
+  }
+
+  get message(): Buffer | undefined {
+    return this.#ownMessages && this.#bytes;
+  }
+
+  /** `#messages`, once `#bytes` are in one of our encodings. */
+  get #ownMessages(): StoredMessages | undefined {
     if (this.#foreign) this.#readForeign(this.#foreign);
-    return this.#bytes;
+    return this.#messages;
   }
 
   /** Ensures that `json` will not throw; throws a 500 that names the object if it is unreadable. */
@@ -126,17 +152,20 @@ export class CachedObject implements StoredObject {
         cause: error,
       });
     }
-    this.#bytes = spliceVersion(stored, metadataOffset(stored), this.revision, new BytePool());
-    this.#foreign = undefined;
+    this.#adopt(stored, read, encodingPool);
   }
 
   decode(): KubernetesObject {
-    const { json } = this;
+    const messages = this.#ownMessages;
+    if (messages) return messages.decode(this.#bytes);
+    const json = this.#bytes;
     return rememberStoredRawExtensions(parseJson(json.toString("utf8")) as KubernetesObject, json);
   }
 
   decodeWithoutManagedFields(): KubernetesObject {
-    const { json } = this;
+    const messages = this.#ownMessages;
+    if (messages) return messages.decode(this.#bytes, MANAGED_FIELDS.text);
+    const json = this.#bytes;
     const at = MANAGED_FIELDS.offsetIn(json);
     if (at < 0) return this.decode();
     const rest = json.toString("utf8", valueEnd(json, at));
@@ -145,7 +174,10 @@ export class CachedObject implements StoredObject {
 
   /** The object's labels, read once. */
   get labels(): Labels {
-    if (this.#labels === null) this.#labels = readLabels(this.json);
+    if (this.#labels === null) {
+      const messages = this.#ownMessages;
+      this.#labels = messages ? readMessageLabels(messages, this.#bytes) : readLabels(this.#bytes);
+    }
     return this.#labels;
   }
 
@@ -161,18 +193,41 @@ export class CachedObject implements StoredObject {
     return value;
   }
 
-  /** Decodes only the value at a path such as `spec.nodeName`. */
   valueAt(path: string): JsonValue | undefined {
-    const { json } = this;
-    const at = pathOf(path).offsetIn(json);
-    return at < 0 ? undefined : (parseJson(json.toString("utf8", at, valueEnd(json, at))) as JsonValue);
+    const messages = this.#ownMessages;
+    if (messages) return messages.valueAt(this.#bytes, path);
+    const json = this.bytesAt(path);
+    return json && parseJson(json.toString("utf8"));
   }
 
-  get metadataRange(): ByteRange {
-    const { json } = this;
-    const start = METADATA.offsetIn(json);
-    this.#metadataEnd ||= valueEnd(json, start);
-    return { start, end: this.#metadataEnd };
+  bytesAt(path: string): Buffer | undefined {
+    const messages = this.#ownMessages;
+    const bytes = this.#bytes;
+    if (messages) return messages.bytesAt(bytes, path);
+    const at = pathOf(path).offsetIn(bytes);
+    return at < 0 ? undefined : bytes.subarray(at, valueEnd(bytes, at));
+  }
+
+  metadataValue<Name extends keyof ObjectMeta>(name: Name): ObjectMeta[Name] | undefined {
+    // A search is much faster than walking over the managed fields to find that a member is absent.
+    if (!this.#ownMessages && !this.#bytes.includes(`"${name}":`)) return undefined;
+    return (this.valueAt(`metadata.${name}`) ?? undefined) as ObjectMeta[Name] | undefined;
+  }
+
+  get metadataJson(): Buffer {
+    const messages = this.#ownMessages;
+    const bytes = this.#bytes;
+    if (messages) return messages.metadataJson(bytes);
+    const start = METADATA.offsetIn(bytes);
+    this.#metadataEnd ||= valueEnd(bytes, start);
+    return bytes.subarray(start, this.#metadataEnd);
+  }
+
+  /** Whether this is what `stored` would be at this revision. */
+  isStoredAs(stored: Buffer): boolean {
+    const messages = this.#ownMessages;
+    if (!messages) return isStoredAs(this.#bytes, stored, this.revision);
+    return messages.served(stored, this.revision)?.equals(this.#bytes) === true;
   }
 
   findEncoded(form: string): Buffer | undefined {
@@ -220,7 +275,12 @@ export class CachedObject implements StoredObject {
   atRevision(revision: number): CachedObject {
     const { namespace, name } = this;
     if (this.#foreign) return new CachedObject(namespace, name, revision, this.#bytes, this.#foreign);
-    return new CachedObject(namespace, name, revision, replaceVersion(this.#bytes, this.revision, revision));
+    const bytes =
+      this.#messages?.withVersion(this.#bytes, revision) ??
+      replaceVersion(this.#bytes, this.revision, revision);
+    const object = new CachedObject(namespace, name, revision, bytes);
+    object.#messages = this.#messages;
+    return object;
   }
 
   /** Whether it is still encrypted, and so unreadable. */

@@ -1,11 +1,17 @@
 /**
- * Interns the field sets of managedFields. They are half of an object's JSON and most of its nodes, and the
- * objects of a resource share a few of them. A cached set is neither parsed nor serialized again: a
- * placeholder that no client can guess replaces it in the JSON.
+ * Shares the field sets of managedFields (see `shareFieldSet`) between objects that are stored as JSON. A
+ * placeholder that no client can guess replaces a shared set while the JSON is parsed or written.
  *
  *     {..."fieldsV1":{"f:data":{...}}...}  ->  parse {..."fieldsV1":"<mark>"...}  ->  insert the cached set
  */
-import { freezeFields, type JsonObject, type KubernetesObject, objectJson, parseJson } from "@quorate/object";
+import {
+  type JsonObject,
+  type KubernetesObject,
+  objectJson,
+  parseJson,
+  sharedFieldSetText,
+  shareFieldSet,
+} from "@quorate/object";
 
 /** Quotes within strings are escaped, so this matches only a key whose value is an object. */
 const OPENING = ',"fieldsV1":{';
@@ -64,21 +70,19 @@ export class FieldSetCache {
     if (text.length < LENGTH_MIN || text.length > LENGTH_MAX) return;
     if (this.#sets.some((known) => known.text === text)) return;
     const fields = parseJson(text) as JsonObject;
-    if (!freezeFields(fields)) return;
-    texts.set(fields, text);
+    if (!shareFieldSet(fields)) return;
     this.#sets = [{ text, fields }, ...this.#sets.slice(0, SETS_MAX - 1)];
   }
 }
 
-const texts = new WeakMap<object, string>();
-
 /** As `objectJson`. */
 export function stringifyObject(object: KubernetesObject): string {
   const { metadata } = object;
-  if (!metadata.managedFields?.some(({ fieldsV1 }) => texts.has(fieldsV1!))) return objectJson(object);
+  if (!metadata.managedFields?.some(({ fieldsV1 }) => sharedFieldSetText(fieldsV1)))
+    return objectJson(object);
   const known: string[] = [];
   const managedFields = metadata.managedFields.map((entry) => {
-    const text = texts.get(entry.fieldsV1!);
+    const text = sharedFieldSetText(entry.fieldsV1);
     if (text === undefined) return entry;
     known.push(text);
     return { ...entry, fieldsV1: MARK };

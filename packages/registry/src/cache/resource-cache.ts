@@ -82,6 +82,11 @@ export class ResourceCache {
     return this.#changedAt;
   }
 
+  /** Undefined if the resource is stored only as JSON. */
+  get messages(): ForeignReader["messages"] {
+    return this.#readForeign.messages;
+  }
+
   get tree(): ObjectTree {
     return this.#tree;
   }

@@ -5,6 +5,7 @@
 import {
   alreadyExists,
   bindNamespace,
+  cloneObject,
   generateNameConflict,
   inheritRawExtensions,
   type KubernetesObject,
@@ -41,7 +42,7 @@ export async function createObject(
     return createOnce(environment, object, context);
   }
   for (let tries = 1; ; tries++) {
-    const attempt = tries < NAMES_MAX ? structuredClone(object) : object;
+    const attempt = tries < NAMES_MAX ? cloneObject(object) : object;
     inheritRawExtensions(attempt, object);
     attempt.metadata.name = generatedName(metadata.generateName, environment.random);
     try {
@@ -62,7 +63,7 @@ export async function createOnce(
   bindNamespace(object, environment.resource.namespaced ? context.namespace : "");
   fillSystemMetadata(object, context.now);
   for (let tries = 1; ; tries++) {
-    const next = environment.hooks.companions ? structuredClone(object) : object;
+    const next = environment.hooks.companions ? cloneObject(object) : object;
     const companions = await prepareNew(environment, next, context);
     const outcome = await writeNew(environment, next, companions, context);
     if (outcome.written) {
@@ -110,7 +111,7 @@ async function writeNew(
   }
   const key = objectKey(resource, namespace, name);
   if (!context.dryRun) {
-    const stored = await encode(object);
+    const stored = await encode(object, context.asProtobuf);
     if (context.pacer?.isLarge) await context.pacer.pause();
     return retryWithoutManagedFields(object, { stored, encode }, (bytes) =>
       writer.create(key, bytes, companions),

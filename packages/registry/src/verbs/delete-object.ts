@@ -13,8 +13,8 @@ import {
   parseTime,
   StatusError,
 } from "@quorate/object";
+import { isProtobuf } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
-import { isStoredAs } from "../cache/stored-bytes.ts";
 import { objectKey } from "../object-key.ts";
 import type { WriteOutcome } from "../object-writer.ts";
 import type { DeleteOptions, DeleteResult, WriteContext } from "../resource-store.ts";
@@ -75,7 +75,7 @@ async function attempt(
 ): Promise<Attempt> {
   const { hooks, dryObject, writer, encode } = environment;
   const { pacer } = context;
-  pacer?.weigh(current.json.length);
+  pacer?.weigh(current.bytes);
   const object = await environment.decode(current);
   if (pacer?.isLarge) await pacer.pause();
   if (hooks.checkDeletion) hooks.checkDeletion(object, options);
@@ -85,12 +85,12 @@ async function attempt(
   if (next === "wait") return { object: current, deleted: false };
   if (context.admit) await context.admit(object, object, graceOf(environment, next));
   if (next !== "now") {
-    const stored = await encode(next);
-    if (isStoredAs(current.json, stored, current.revision)) return { object: current, deleted: false };
+    const stored = await encode(next, current.message !== undefined);
+    if (current.isStoredAs(stored)) return { object: current, deleted: false };
     if (context.dryRun) {
       return { object: dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };
     }
-    const outcome = await writeTerminating(environment, key, next, current.revision);
+    const outcome = await writeTerminating(environment, key, { next, stored }, current.revision);
     if (!outcome.written) return { current: outcome.current };
     context.committed?.(outcome.took);
     if (begun || !hasNoTimeLeft(environment, next)) return { object: outcome.object, deleted: false };
@@ -123,7 +123,7 @@ async function removeMarked(
   key: string,
   marked: CachedObject,
 ): Promise<DeleteResult> {
-  const { uid } = marked.decode().metadata;
+  const uid = marked.metadataValue("uid");
   let last = marked;
   for (let tries = 1; tries <= TRIES_MAX; tries++) {
     const outcome = await writer.remove(key, last.revision);
@@ -149,18 +149,18 @@ const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 async function writeTerminating(
   { writer, encode }: WriteEnvironment,
   key: string,
-  next: KubernetesObject,
+  { next, stored }: { readonly next: KubernetesObject; readonly stored: Buffer },
   revision: number,
 ): Promise<WriteOutcome> {
   try {
-    return await writer.replace(key, await encode(next), revision);
+    return await writer.replace(key, stored, revision);
   } catch (error) {
     if (!(error instanceof StatusError) || error.status.code !== OUT_OF_SPACE) throw error;
     const lean = structuredClone(next);
     inheritRawExtensions(lean, next);
     delete lean.metadata.managedFields;
     delete lean.metadata.annotations?.[LAST_APPLIED];
-    return writer.replace(key, await encode(lean), revision);
+    return writer.replace(key, await encode(lean, isProtobuf(stored)), revision);
   }
 }
 
@@ -201,9 +201,7 @@ function beginDeletion(
   const finalizers = deletionFinalizers(object, options, strategy.defaultPropagation);
   const isGraceful = typeof grace === "object";
   if (finalizers.length === 0 && !isGraceful) return "now";
-  const next = structuredClone(object);
-  inheritRawExtensions(next, object);
-  const { metadata } = next;
+  const metadata = { ...object.metadata };
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;
   if (!metadata.deletionTimestamp && metadata.generation) metadata.generation++;
@@ -216,7 +214,7 @@ function beginDeletion(
     }
     metadata.deletionGracePeriodSeconds = 0;
   }
-  return next;
+  return { ...object, metadata };
 }
 
 type Grace = { readonly seconds: number; readonly time: string } | "pending" | "none";

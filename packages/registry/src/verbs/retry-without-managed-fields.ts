@@ -3,6 +3,7 @@
  * is rejected for data that the server added.
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
+import { isProtobuf } from "@quorate/schema";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 const TOO_LARGE = 413;
@@ -19,6 +20,6 @@ export async function retryWithoutManagedFields<T>(
     const isTooLarge = error instanceof StatusError && error.status.code === TOO_LARGE;
     if (!isTooLarge || object.metadata.managedFields === undefined) throw error;
     const { managedFields: _fields, ...metadata } = object.metadata;
-    return write(await encode({ ...object, metadata }));
+    return write(await encode({ ...object, metadata }, isProtobuf(stored)));
   }
 }

@@ -107,7 +107,7 @@ async function attempt(
   if (!origin.object) return createAbsent(environment, request, key);
   const { decode } = environment;
   const { pacer } = request.context;
-  pacer?.weigh(origin.object.json.length);
+  pacer?.weigh(origin.object.bytes);
   if (pacer?.isLarge) await pacer.pause();
   const current = await decode(origin.object);
   const given = request.options.sharesCurrent ? current : await decode(origin.object);
@@ -213,16 +213,20 @@ async function write(
   const object = origin.object!;
   if (shouldDeleteDuringUpdate(environment, next, current)) return remove(environment, request, update);
   inheritRawExtensions(next, current);
-  const stored = await environment.encode(next);
+  const isMessage = object.message !== undefined;
+  let stored = await environment.encode(next, isMessage);
   const { pacer } = request.context;
   if (pacer?.isLarge) await pacer.pause();
-  if (isSameObject(object, stored, next, current)) {
+  if (isMessage ? isSameMessage(environment, update, stored) : isSameJson(object, stored, next, current)) {
     const fresh = origin.isNewest ? object : (await newest(environment, request)).object;
     if (fresh?.revision !== object.revision) return { written: false, current: fresh };
     const isStale = !request.context.dryRun && (await environment.isStale?.(key));
     if (!isStale) return { written: true, object };
   }
   if (request.context.dryRun) return { written: true, object: environment.dryObject(key, next) };
+  if (request.context.asProtobuf && !isMessage && environment.writer.takesProtobuf) {
+    stored = await environment.encode(next, true);
+  }
   const replace = (bytes: Buffer) => environment.writer.replace(key, bytes, object.revision, companions);
   const { encode } = environment;
   return request.options.keepsFields
@@ -250,7 +254,11 @@ async function remove(
   const companions = await hooks.companions?.(undefined, current, context);
   const outcome = await writer.remove(key, origin.object!.revision, companions);
   if (!outcome.removed) return { written: false, current: outcome.current };
-  const object = writer.objectAt(key, outcome.revision, await encode(next));
+  const object = writer.objectAt(
+    key,
+    outcome.revision,
+    await encode(next, origin.object!.message !== undefined),
+  );
   return { written: true, object, took: outcome.took };
 }
 
@@ -258,7 +266,7 @@ async function remove(
  * Whether the two are equal as stored, ignoring field order and the times in managedFields. Reordering keeps
  * the length, so comparing lengths detects almost all changes.
  */
-function isSameObject(
+function isSameJson(
   { json, revision }: CachedObject,
   stored: Buffer,
   next: KubernetesObject,
@@ -270,6 +278,30 @@ function isSameObject(
   // An object stored in an old version is rewritten: that is how storage version migration works.
   const head = metadataOffset(stored);
   if (json.compare(stored, 0, head, 0, head) !== 0) return false;
+  return differOnlyInFieldTimes(next, current);
+}
+
+/** The same for an object that is stored as protobuf, which does not tell an empty list from none. */
+function isSameMessage(
+  { writer }: WriteEnvironment,
+  { key, current, origin }: PreparedUpdate,
+  stored: Buffer,
+): boolean {
+  const object = origin.object!;
+  const written = writer.unstoredObject(key, object.revision, stored);
+  if (written.bytes !== object.bytes) return false;
+  if (written.message!.equals(object.message!)) return true;
+  return (
+    afterMetadata(written).equals(afterMetadata(object)) && differOnlyInFieldTimes(written.decode(), current)
+  );
+}
+
+function afterMetadata(object: CachedObject): Buffer {
+  const [message, metadata] = [object.message!, object.bytesAt("metadata")!];
+  return message.subarray(metadata.byteOffset - message.byteOffset + metadata.length);
+}
+
+function differOnlyInFieldTimes(next: KubernetesObject, current: KubernetesObject): boolean {
   const { resourceVersion: _next, selfLink: _link, managedFields, ...kept } = next.metadata;
   const { resourceVersion: _current, managedFields: formerFields, ...was } = current.metadata;
   return (

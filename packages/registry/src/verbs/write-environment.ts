@@ -58,8 +58,11 @@ export interface WriteEnvironment {
   readonly cached: (key: string) => CachedObject | undefined;
   /** A stored object, decoded, in the version that the verbs work on; a fresh copy. */
   readonly decode: (object: CachedObject) => KubernetesObject | Promise<KubernetesObject>;
-  /** Encodes an object of that version for the store, without changing it. */
-  readonly encode: (object: KubernetesObject) => Buffer | Promise<Buffer>;
+  /**
+   * Encodes an object of that version for the store, without changing it: as protobuf if that is asked for
+   * and the resource can be stored so, else as JSON.
+   */
+  readonly encode: (object: KubernetesObject, asProtobuf: boolean | undefined) => Buffer | Promise<Buffer>;
   /** Whether the stored encoding of an object differs from the current one; absent: never. */
   readonly isStale?: (key: string) => Promise<boolean>;
 }

@@ -58,7 +58,7 @@ class Reader {
 
   struct(type: TypePlan, value: unknown, goType: string): JsonObject {
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
-      if (value === null) return this.#zeroStruct(type);
+      if (value === null) return type.zero();
       throw this.#mismatch(value, goType, plan.STRUCT);
     }
     if (++this.#depth > DEPTH_MAX) throw new DecodeError("exceeded max depth", this.#pathText());
@@ -86,7 +86,7 @@ class Reader {
       if (source[field.name] !== undefined) continue;
       if (field.index < last) ordered = false;
       else last = field.index;
-      out[field.name] = this.#zero(field);
+      out[field.name] = field.zero();
     }
     this.#owner = outer;
     this.#depth--;
@@ -95,28 +95,13 @@ class Reader {
 
   #field(field: FieldPlan, value: unknown): Checked {
     if (value === null || value === undefined) {
-      return field.always ? this.#zero(field) : NONE;
+      return field.always ? field.zero() : NONE;
     }
     const checked = this.#value(field, value);
-    if (!field.omits || field.pointer) {
-      return checked;
-    }
-    switch (field.code) {
-      case plan.STRING:
-      case plan.BYTES:
-        return checked === "" ? NONE : checked;
-      case plan.BOOL:
-        return checked === false ? NONE : checked;
-      case plan.INT:
-      case plan.DOUBLE:
-        return checked === 0 ? NONE : checked;
-      case plan.LIST:
-        return (checked as unknown[]).length === 0 ? NONE : checked;
-      case plan.MAP:
-        return isEmpty(checked as JsonObject) ? NONE : checked;
-      default:
-        return checked;
-    }
+    if (!field.omitsZero) return checked;
+    if (field.code === plan.LIST) return (checked as unknown[]).length === 0 ? NONE : checked;
+    if (field.code === plan.MAP) return isEmpty(checked as JsonObject) ? NONE : checked;
+    return checked || NONE;
   }
 
   /** `value` is neither null nor undefined. */
@@ -171,7 +156,7 @@ class Reader {
       const item: unknown = value[i];
       this.#path[at] = i;
       this.#owner = owner;
-      out[i] = item === null || item === undefined ? this.#zero(elem) : this.#value(elem, item);
+      out[i] = item === null || item === undefined ? elem.zero() : this.#value(elem, item);
     }
     this.#path.length = at;
     return out;
@@ -192,7 +177,7 @@ class Reader {
       const item = source[key];
       this.#path[at] = key;
       this.#owner = owner;
-      const checked = item === null || item === undefined ? this.#zero(elem) : this.#value(elem, item);
+      const checked = item === null || item === undefined ? elem.zero() : this.#value(elem, item);
       setOwn(out, key, checked);
     }
     this.#path.length = at;
@@ -285,35 +270,6 @@ class Reader {
 
   #schema(of: ValuePlan, value: unknown): JsonObject {
     return this.struct(of.struct, value, "v1.JSONSchemaProps");
-  }
-
-  #zeroStruct(type: TypePlan): JsonObject {
-    const out: JsonObject = {};
-    for (const field of type.always) out[field.name] = this.#zero(field);
-    return out;
-  }
-
-  /** What Go writes for a value that was never set; null for what can be nil. */
-  #zero(of: ValuePlan): JsonValue {
-    if (of instanceof plan.FieldPlan && of.pointer) return null;
-    switch (of.code) {
-      case plan.STRING:
-        return "";
-      case plan.BOOL:
-        return false;
-      case plan.INT:
-      case plan.DOUBLE:
-      case plan.INT_OR_STRING:
-        return 0;
-      case plan.QUANTITY:
-        return "0";
-      case plan.DURATION:
-        return "0s";
-      case plan.STRUCT:
-        return this.#zeroStruct(of.struct);
-      default:
-        return null;
-    }
   }
 
   #reportUnknown(key: string): void {

@@ -2,6 +2,7 @@
  * A TypeTable prepared for the decoder: number codes instead of words, references resolved, and what is
  * written when a field is absent. Made on first use and cached as long as its table.
  */
+import type { JsonObject, JsonValue } from "@quorate/object";
 import type { FieldTable, TypeName, TypeTable, ValueTable, ValueType } from "../kind.ts";
 
 /** Codes of the value types, ordered: TIME to STRUCT are what Go makes structs of. */
@@ -73,6 +74,28 @@ export class ValuePlan {
     this.#struct ??= planOf(this.#resolve(structRef(this.table)), this.#resolve);
     return this.#struct;
   }
+
+  /** What Go writes for a value that was never set; null for what can be nil. */
+  zero(): JsonValue {
+    switch (this.code) {
+      case STRING:
+        return "";
+      case BOOL:
+        return false;
+      case INT:
+      case DOUBLE:
+      case INT_OR_STRING:
+        return 0;
+      case QUANTITY:
+        return "0";
+      case DURATION:
+        return "0s";
+      case STRUCT:
+        return this.struct.zero();
+      default:
+        return null;
+    }
+  }
 }
 
 function structRef(table: ValueTable): TypeName {
@@ -91,8 +114,7 @@ export class FieldPlan extends ValuePlan {
   readonly index: number;
   readonly pointer: boolean;
   /** Zero and empty values are left out. */
-  readonly omits: boolean;
-  readonly omitsZeroTime: boolean;
+  readonly omitsZero: boolean;
   /** Something is written even where the field is absent. */
   readonly always: boolean;
 
@@ -102,9 +124,13 @@ export class FieldPlan extends ValuePlan {
     this.goName = field.embeddedIn === undefined ? field.name : `${field.embeddedIn}.${field.name}`;
     this.index = index;
     this.pointer = field.pointer;
-    this.omits = field.omitEmpty && field.value.elem?.ref !== SCALING_POLICY;
-    this.omitsZeroTime = field.omitZero;
+    const omits = field.omitEmpty && field.value.elem?.ref !== SCALING_POLICY;
+    this.omitsZero = omits && !field.pointer && !isGoStruct(this.code);
     this.always = !field.omitZero && (field.omitEmpty ? !field.pointer && isGoStruct(this.code) : true);
+  }
+
+  override zero(): JsonValue {
+    return this.pointer ? null : super.zero();
   }
 }
 
@@ -116,6 +142,7 @@ function isGoStruct(code: number): boolean {
 /** How a struct is read. */
 export class TypePlan {
   readonly type: TypeTable;
+  readonly fields: FieldPlan[] = [];
   readonly byName = new Map<string, FieldPlan>();
   /** Fields that are written even where they are absent, in order. */
   readonly always: FieldPlan[] = [];
@@ -124,9 +151,17 @@ export class TypePlan {
     this.type = type;
     type.fields.forEach((field, index) => {
       const plan = new FieldPlan(field, index, resolve);
+      this.fields.push(plan);
       this.byName.set(field.name, plan);
       if (plan.always) this.always.push(plan);
     });
+  }
+
+  /** What Go writes for a struct that was never set. */
+  zero(): JsonObject {
+    const out: JsonObject = {};
+    for (const field of this.always) out[field.name] = field.zero();
+    return out;
   }
 }
 

@@ -1,257 +1,302 @@
 /**
- * A protobuf message as JSON of its type: any order of fields, unknown ones ignored, the last of a repeated
- * scalar wins, lists of numbers packed or not. The result is not normalised yet: zero values are in it.
+ * A protobuf message as the normalised object of its type, the same that `checkObject` gives for JSON: any
+ * order of fields, unknown ones ignored, the last of a repeated scalar wins, lists of numbers packed or not.
  */
 import {
   formatDuration,
   type JsonObject,
   type JsonValue,
+  jsonDouble,
+  parseFieldSet,
   parseJson,
+  QuantityError,
   rememberRawExtension,
   setOwn,
 } from "@quorate/object";
-import { formatMicroseconds, formatSeconds } from "../decode/time-text.ts";
-import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
+import { DecodeError } from "../decode/decode-error.ts";
+import { quantityText } from "../decode/quantity-text.ts";
+import { timeErrorText } from "../decode/time-error.ts";
+import { formatMicroseconds, formatSeconds, parseInstant } from "../decode/time-text.ts";
+import * as plan from "../decode/type-plan.ts";
+import { FIELDS_V1, RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { badProtobuf, ForwardReader } from "./forward-reader.ts";
 import {
-  BYTES,
-  type ProtoEntry,
+  DELIMITED,
+  type ProtoField,
+  type ProtoMessage,
   type ProtoPlan,
   type ProtoValue,
   protoPlanOf,
-  type Resolve,
+  VARINT,
 } from "./proto-plan.ts";
 
 /** Bound: messages nested deeper than this are rejected (only JSONSchemaProps can nest at all). */
 const DEPTH_MAX = 1000;
+const TAG_1_BYTES = 0x0a;
+/** From the year 1970 to the year 9999. */
+const USUAL_SECONDS_MAX = 253_402_300_799;
 
-/** Reads a whole message, into `object` where one is given. Throws CodedError `BadProtobuf`. */
+/**
+ * Reads a whole message, into `object` where one is given. Throws CodedError `BadProtobuf`, and DecodeError
+ * for a quantity or time that is none.
+ */
 export function decodeMessage(
   type: TypeTable,
   bytes: Buffer | ForwardReader,
-  resolve: Resolve,
+  resolve: plan.Resolve,
   object: JsonObject = {},
 ): JsonObject {
   const reader = bytes instanceof ForwardReader ? bytes : new ForwardReader(bytes);
-  readStruct(reader, reader.size, protoPlanOf(type, resolve), object, 0);
-  return object;
+  return new MessageDecoder(reader).struct(protoPlanOf(type, resolve), reader.size, object);
 }
 
-function readStruct(
-  reader: ForwardReader,
-  end: number,
-  plan: ProtoPlan,
-  into: JsonObject,
-  depth: number,
-): void {
-  if (depth > DEPTH_MAX) throw badProtobuf("proto: message nested too deep");
-  while (reader.at < end) {
-    const tag = reader.unsigned(end);
-    const entry = plan.byNumber.get(tag >>> 3);
-    const wire = tag & 7;
-    if (entry === undefined) {
-      reader.skip(wire, end);
-      continue;
+/** Decodes values at the position of its reader. */
+export class MessageDecoder {
+  readonly #reader: ForwardReader;
+  readonly #skipped: ProtoField | undefined;
+  /** The fields that have been read of each open struct, in JSON's order. */
+  readonly #values: (JsonValue | undefined)[] = [];
+  #top = 0;
+  #depth = 0;
+
+  /** The field `skipped` is left out wherever it occurs. */
+  constructor(reader: ForwardReader, skipped?: ProtoField) {
+    this.#reader = reader;
+    this.#skipped = skipped;
+  }
+
+  /** The struct that ends at `end`. */
+  struct({ message, json }: ProtoPlan, end: number, out: JsonObject): JsonObject {
+    if (++this.#depth > DEPTH_MAX) throw badProtobuf("proto: message nested too deep");
+    const { fields } = json;
+    const values = this.#values;
+    const base = this.#top;
+    this.#top += fields.length;
+    for (let i = base; i < this.#top; i++) values[i] = undefined;
+    this.#readFields(message, end, base);
+    for (let i = 0; i < fields.length; i++) {
+      const value = values[base + i];
+      const field = fields[i]!;
+      if (value === undefined || value === null) {
+        if (field.always) out[field.name] = field.zero();
+      } else if (typeof value !== "object") {
+        if (value || !field.omitsZero) out[field.name] = value;
+      } else if (field.code === plan.MAP) out[field.name] = inKeyOrder(value as JsonObject);
+      else if (!field.omitsZero || (value as JsonValue[]).length > 0) out[field.name] = value;
     }
-    const isPacked =
-      wire === BYTES && entry.value.elem?.isNumber === true && entry.value.table.type === "list";
-    if (wire !== (entry.tag & 7) && !isPacked) {
-      throw badProtobuf(`proto: wrong wireType = ${wire} for field ${entry.name}`);
+    this.#top = base;
+    this.#depth--;
+    return out;
+  }
+
+  /** One field of the message that ends at `end`; undefined where the normalised object has none. */
+  field(field: ProtoField, end: number): JsonValue | undefined {
+    const byNumber: ProtoField[] = [];
+    byNumber[field.tag >>> 3] = field;
+    this.#top = field.index + 1;
+    this.#values[field.index] = undefined;
+    this.#readFields({ entries: [field], byNumber }, end, 0);
+    const value = this.#values[field.index] ?? undefined;
+    if (value === undefined) return field.plan.always ? field.plan.zero() : undefined;
+    return value || !field.plan.omitsZero ? value : undefined;
+  }
+
+  #readFields({ byNumber }: ProtoMessage, end: number, base: number): void {
+    const reader = this.#reader;
+    while (reader.at < end) {
+      const tag = reader.unsigned(end);
+      const number = tag >>> 3;
+      const entry = number < byNumber.length ? byNumber[number] : undefined;
+      if (entry === undefined || entry === this.#skipped) reader.skip(tag & 7, end);
+      else if (entry.embedded !== undefined) {
+        if (tag !== entry.tag) throw wrongWire(tag, "");
+        this.#readFields(entry.embedded, reader.endOfValue(end), base);
+      } else if (entry.isRepeated) this.#readItem(entry, tag, end, base + entry.index);
+      else if (tag === entry.tag) this.#values[base + entry.index] = this.#value(entry.value, end);
+      else throw wrongWire(tag, entry.plan.name);
     }
-    if (entry.field === undefined) {
-      const until = reader.endOfValue(end);
-      readStruct(reader, until, entry.value.struct, into, depth + 1);
+  }
+
+  #readItem(field: ProtoField, tag: number, end: number, slot: number): void {
+    const reader = this.#reader;
+    const elem = field.value.elem!;
+    const isMap = field.value.code === plan.MAP;
+    if (tag !== field.tag && (isMap || (tag & 7) !== DELIMITED)) throw wrongWire(tag, field.plan.name);
+    const items = this.#values[slot] ?? (isMap ? {} : []);
+    this.#values[slot] = items;
+    if (isMap) this.#readEntry(elem, reader.endOfValue(end), items as JsonObject);
+    else if (tag === field.tag) {
+      if (elem.code === plan.STRUCT) reader.countListedObject();
+      (items as JsonValue[]).push(this.#value(elem, end));
     } else {
-      readField(reader, end, entry, isPacked, into, depth);
+      const until = reader.endOfValue(end);
+      while (reader.at < until) (items as JsonValue[]).push(this.#value(elem, until));
     }
+  }
+
+  #readEntry(elem: ProtoValue, end: number, map: JsonObject): void {
+    const reader = this.#reader;
+    let key = "";
+    let value: JsonValue = null;
+    while (reader.at < end) {
+      const tag = reader.unsigned(end);
+      if (tag === TAG_1_BYTES) key = reader.string(end);
+      else if (tag === 16 + elem.wire) value = this.#value(elem, end);
+      else reader.skip(tag & 7, end);
+    }
+    setOwn(map, key, value ?? elem.plan.zero());
+  }
+
+  #value(of: ProtoValue, end: number): JsonValue {
+    const reader = this.#reader;
+    switch (of.code) {
+      case plan.STRING:
+        return reader.string(end);
+      case plan.STRUCT:
+        return this.struct(of.struct, reader.endOfValue(end), {});
+      case plan.LIST:
+        return this.#wrappedList(of.elem!, reader.endOfValue(end));
+      case plan.UNION:
+        return this.#union(of, reader.endOfValue(end));
+      default:
+        return readScalar(reader, of, end);
+    }
+  }
+
+  #wrappedList(elem: ProtoValue, end: number): JsonValue[] {
+    const reader = this.#reader;
+    const list: JsonValue[] = [];
+    while (reader.at < end) {
+      const tag = reader.unsigned(end);
+      if (tag >>> 3 === 1) list.push(this.#value(elem, end));
+      else reader.skip(tag & 7, end);
+    }
+    return list;
+  }
+
+  #union(of: ProtoValue, end: number): JsonValue {
+    const reader = this.#reader;
+    const kind = of.plan.table.type;
+    const list: JsonValue[] = [];
+    let isAllowed = false;
+    let schema: JsonObject | undefined;
+    while (reader.at < end) {
+      const tag = reader.unsigned(end);
+      const [number, wire] = [tag >>> 3, tag & 7];
+      if (kind === "schemaOrBool" && number === 1 && wire === VARINT) isAllowed = reader.integer(end) !== 0;
+      else if (wire !== DELIMITED || number > 2) reader.skip(wire, end);
+      else if (kind === "schemaOrStrings" && number === 2) list.push(reader.string(end));
+      else {
+        const object = this.struct(of.struct, reader.endOfValue(end), {});
+        if (kind === "schemaOrArray" && number === 2) list.push(object);
+        else schema = object;
+      }
+    }
+    return schema ?? (kind === "schemaOrBool" ? isAllowed : list);
   }
 }
 
-function readField(
-  reader: ForwardReader,
-  end: number,
-  entry: ProtoEntry,
-  isPacked: boolean,
-  into: JsonObject,
-  depth: number,
-): void {
-  const { table, elem } = entry.value;
-  if (table.type === "list" && !table.wrapped) {
-    const list = (into[entry.name] as JsonValue[] | undefined) ?? [];
-    into[entry.name] = list;
-    if (!isPacked) {
-      if (elem!.table.type === "struct") reader.countListedObject();
-      list.push(readValue(reader, end, elem!, depth));
-      return;
-    }
-    const until = reader.endOfValue(end);
-    while (reader.at < until) list.push(readValue(reader, until, elem!, depth));
-    return;
-  }
-  if (table.type === "map") {
-    const map = (into[entry.name] as JsonObject | undefined) ?? {};
-    into[entry.name] = map;
-    readMapEntry(reader, reader.endOfValue(end), elem!, map, depth);
-    return;
-  }
-  into[entry.name] = readValue(reader, end, entry.value, depth);
+function wrongWire(tag: number, name: string): Error {
+  return badProtobuf(`proto: wrong wireType = ${tag & 7} for field ${name}`);
 }
 
-function readMapEntry(
-  reader: ForwardReader,
-  end: number,
-  elem: ProtoValue,
-  map: JsonObject,
-  depth: number,
-): void {
-  let key = "";
-  let value: JsonValue = null;
+function inKeyOrder(map: JsonObject): JsonObject {
+  const keys = Object.keys(map);
+  if (keys.every((key, at) => at === 0 || keys[at - 1]! < key)) return map;
+  const sorted: JsonObject = {};
+  for (const key of keys.sort()) setOwn(sorted, key, map[key]!);
+  return sorted;
+}
+
+/** A value that is no string, struct, list, map or union. */
+export function readScalar(reader: ForwardReader, { code, plan: of }: ProtoValue, end: number): JsonValue {
+  switch (code) {
+    case plan.BOOL:
+      return reader.integer(end) !== 0;
+    case plan.INT:
+      return of.table.type === "int64" ? reader.integer(end) : reader.int32(end);
+    case plan.DOUBLE:
+      return jsonDouble(reader.double(end));
+    case plan.BYTES:
+      return reader.base64(end);
+    case plan.TIME:
+    case plan.MICRO_TIME:
+      return readTime(reader, reader.endOfValue(end), code === plan.MICRO_TIME);
+    case plan.QUANTITY:
+      return readQuantity(reader, reader.endOfValue(end));
+    case plan.INT_OR_STRING:
+      return readIntOrString(reader, reader.endOfValue(end));
+    case plan.DURATION:
+      return formatDuration(readNumbers(reader, reader.endOfValue(end)).first);
+    default:
+      return readRaw(readText(reader, reader.endOfValue(end)), of.table.ref);
+  }
+}
+
+/** Field 1 of a message, a string. */
+function readText(reader: ForwardReader, end: number): string {
+  let text = "";
   while (reader.at < end) {
     const tag = reader.unsigned(end);
-    if (tag === 8 + BYTES) key = reader.string(end);
-    else if (tag === 16 + elem.wire) value = readValue(reader, end, elem, depth);
+    if (tag === TAG_1_BYTES) text = reader.string(end);
     else reader.skip(tag & 7, end);
   }
-  setOwn(map, key, value);
+  return text;
 }
 
-function readValue(reader: ForwardReader, end: number, of: ProtoValue, depth: number): JsonValue {
-  switch (of.table.type) {
-    case "string":
-      return reader.string(end);
-    case "bool":
-      return reader.integer(end) !== 0;
-    case "int32":
-      return reader.int32(end);
-    case "int64":
-      return reader.integer(end);
-    case "double":
-      return reader.double(end);
-    case "bytes":
-      return reader.base64(end);
-    default:
-      return readMessage(reader, reader.endOfValue(end), of, depth);
-  }
-}
-
-function readMessage(reader: ForwardReader, end: number, of: ProtoValue, depth: number): JsonValue {
-  switch (of.table.type) {
-    case "struct": {
-      const object: JsonObject = {};
-      readStruct(reader, end, of.struct, object, depth + 1);
-      return object;
-    }
-    case "time":
-    case "microTime":
-      return readTime(reader, end, of.table.type === "microTime");
-    case "quantity":
-      return lastOf(reader, end, 1)?.toString("utf8") || "0";
-    case "raw":
-      return readRaw(lastOf(reader, end, 1), of.table.ref === RAW_EXTENSION);
-    case "intOrString":
-      return readIntOrString(reader, end);
-    case "duration":
-      return formatDuration(readNumbers(reader, end)[1] ?? 0);
-    case "list": {
-      const list: JsonValue[] = [];
-      eachField(reader, end, (number) => {
-        if (number !== 1) return false;
-        list.push(readValue(reader, end, of.elem!, depth));
-        return true;
-      });
-      return list;
-    }
-    default:
-      return readUnion(reader, end, of, depth);
-  }
-}
-
-/** Calls `read` for each field; it says whether it has read the value. */
-function eachField(
-  reader: ForwardReader,
-  end: number,
-  read: (number: number, wire: number) => boolean,
-): void {
+/** Fields 1 and 2 of a message, both varints. */
+function readNumbers(reader: ForwardReader, end: number): { first: number; second: number } {
+  let first = 0;
+  let second = 0;
   while (reader.at < end) {
     const tag = reader.unsigned(end);
-    if (!read(tag >>> 3, tag & 7)) reader.skip(tag & 7, end);
+    if (tag === 8) first = Number(reader.integer(end));
+    else if (tag === 16) second = Number(reader.integer(end));
+    else reader.skip(tag & 7, end);
   }
-}
-
-function lastOf(reader: ForwardReader, end: number, wanted: number): Buffer | undefined {
-  let found: Buffer | undefined;
-  eachField(reader, end, (number, wire) => {
-    if (number !== wanted || wire !== BYTES) return false;
-    found = reader.bytes(end);
-    return true;
-  });
-  return found;
-}
-
-/** The varint fields of a message by number. */
-function readNumbers(reader: ForwardReader, end: number): Record<number, number> {
-  const numbers: Record<number, number> = {};
-  eachField(reader, end, (number, wire) => {
-    if (wire !== 0) return false;
-    numbers[number] = Number(reader.integer(end));
-    return true;
-  });
-  return numbers;
+  return { first, second };
 }
 
 function readTime(reader: ForwardReader, end: number, isMicro: boolean): string | null {
   if (reader.at === end) return null;
-  const { 1: seconds = 0, 2: nanos = 0 } = readNumbers(reader, end);
-  return isMicro ? formatMicroseconds({ seconds, nanos }) : formatSeconds(seconds);
+  const { first: seconds, second } = readNumbers(reader, end);
+  const nanos = isMicro ? second : 0;
+  const text = isMicro ? formatMicroseconds({ seconds, nanos }) : formatSeconds(seconds);
+  if (seconds >= 0 && seconds <= USUAL_SECONDS_MAX && nanos >= 0 && nanos < 1e9) return text;
+  if (parseInstant(text)?.seconds === seconds && text.length === (isMicro ? 27 : 20)) return text;
+  throw new DecodeError(timeErrorText(text, isMicro), "");
+}
+
+function readQuantity(reader: ForwardReader, end: number): string {
+  try {
+    return quantityText(readText(reader, end) || "0");
+  } catch (error) {
+    throw error instanceof QuantityError ? new DecodeError(error.message, "") : error;
+  }
 }
 
 function readIntOrString(reader: ForwardReader, end: number): string | number {
   let isText = false;
   let number = 0;
   let text = "";
-  eachField(reader, end, (field) => {
-    if (field === 1) isText = reader.integer(end) === 1;
-    else if (field === 2) number = reader.int32(end);
-    else if (field === 3) text = reader.string(end);
-    else return false;
-    return true;
-  });
+  while (reader.at < end) {
+    const tag = reader.unsigned(end);
+    if (tag >>> 3 === 1) isText = reader.integer(end) === 1;
+    else if (tag >>> 3 === 2) number = reader.int32(end);
+    else if (tag >>> 3 === 3) text = reader.string(end);
+    else reader.skip(tag & 7, end);
+  }
   return isText ? text : number;
 }
 
-function readRaw(bytes: Buffer | undefined, keepsBytes: boolean): JsonValue {
-  if (bytes === undefined || bytes.length === 0) return null;
+function readRaw(text: string, type: string | undefined): JsonValue {
+  if (text === "") return null;
   try {
-    const text = bytes.toString("utf8");
+    if (type === FIELDS_V1) return parseFieldSet(text);
     const value = parseJson(text);
-    if (keepsBytes) rememberRawExtension(value, text);
+    if (type === RAW_EXTENSION) rememberRawExtension(value, text);
     return value;
   } catch {
     throw badProtobuf("an embedded object is no JSON");
   }
-}
-
-function readUnion(reader: ForwardReader, end: number, of: ProtoValue, depth: number): JsonValue {
-  let isAllowed = false;
-  let schema: JsonObject | undefined;
-  const list: JsonValue[] = [];
-  const kind = of.table.type;
-  eachField(reader, end, (number, wire) => {
-    if (kind === "schemaOrBool" && number === 1 && wire === 0) {
-      isAllowed = reader.integer(end) !== 0;
-      return true;
-    }
-    if (wire !== BYTES || number > 2) return false;
-    if (kind === "schemaOrStrings" && number === 2) {
-      list.push(reader.string(end));
-      return true;
-    }
-    const object: JsonObject = {};
-    readStruct(reader, reader.endOfValue(end), of.struct, object, depth + 1);
-    if (kind === "schemaOrArray" && number === 2) list.push(object);
-    else schema = object;
-    return true;
-  });
-  if (schema !== undefined) return schema;
-  return kind === "schemaOrBool" ? isAllowed : list;
 }

@@ -9,11 +9,19 @@ import {
   objectJson,
   parseDuration,
   rawExtensionText,
+  sharedFieldSetText,
 } from "@quorate/object";
 import { parseInstant } from "../decode/time-text.ts";
+import * as plan from "../decode/type-plan.ts";
 import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { BackwardWriter } from "./backward-writer.ts";
-import { type ProtoEntry, type ProtoPlan, type ProtoValue, protoPlanOf, type Resolve } from "./proto-plan.ts";
+import {
+  type ProtoField,
+  type ProtoMessage,
+  type ProtoPlan,
+  type ProtoValue,
+  protoPlanOf,
+} from "./proto-plan.ts";
 
 const TAG_1_BYTES = 0x0a;
 const TAG_2_BYTES = 0x12;
@@ -24,69 +32,70 @@ const TAG_2_VARINT = 0x10;
 const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 /** The message of a decoded, normalised object, without envelope. The caller owns the bytes. */
-export function encodeMessage(type: TypeTable, object: JsonObject, resolve: Resolve): Buffer {
+export function encodeMessage(type: TypeTable, object: JsonObject, resolve: plan.Resolve): Buffer {
   const writer = new BackwardWriter();
   writeStruct(writer, protoPlanOf(type, resolve), object);
   return writer.finish();
 }
 
-function writeStruct(writer: BackwardWriter, plan: ProtoPlan, object: JsonObject): void {
-  for (let i = plan.entries.length - 1; i >= 0; i--) {
-    const entry = plan.entries[i]!;
-    if (entry.field === undefined) {
+/** The fields of each open struct, in JSON's order. An object has far fewer keys than its type has fields. */
+const values: (JsonValue | undefined)[] = [];
+
+/** Writes the fields of a struct; `base` is where the structs around it end in `values`. */
+export function writeStruct(writer: BackwardWriter, struct: ProtoPlan, object: JsonObject, base = 0): void {
+  const top = base + struct.fields.length;
+  for (let i = base; i < top; i++) values[i] = undefined;
+  for (const name in object) {
+    const field = struct.byName.get(name);
+    if (field !== undefined) values[base + field.index] = object[name] ?? undefined;
+  }
+  writeFields(writer, struct.message, base, top);
+}
+
+function writeFields(writer: BackwardWriter, { entries }: ProtoMessage, base: number, top: number): void {
+  for (let i = entries.length - 1; i >= 0; i--) {
+    const entry = entries[i]!;
+    if (entry.embedded !== undefined) {
       const before = writer.length;
-      writeStruct(writer, entry.value.struct, object);
+      writeFields(writer, entry.embedded, base, top);
       writer.unsigned(writer.length - before);
       writer.unsigned(entry.tag);
       continue;
     }
-    const value = object[entry.name];
-    if (value === undefined || value === null) writeAbsent(writer, entry);
-    else writePresent(writer, entry, value);
-  }
-}
-
-/** What is not a pointer, list, map or byte string is written even when absent. */
-function writeAbsent(writer: BackwardWriter, entry: ProtoEntry): void {
-  if (entry.pointer) return;
-  switch (entry.value.table.type) {
-    case "list":
-    case "map":
-    case "bytes":
-      return;
-    default:
-      writeValue(writer, entry.value, undefined);
+    const value = values[base + entry.index];
+    if (value === undefined && !entry.isAlwaysWritten) continue;
+    values[base + entry.index] = undefined;
+    if (!entry.isRepeated) {
+      writeValue(writer, entry.value, value, top);
       writer.unsigned(entry.tag);
+    } else if (entry.value.code === plan.MAP) writeMap(writer, entry, value as JsonObject, top);
+    else writeList(writer, entry.value.elem!, entry.tag, value as JsonValue[], top);
   }
 }
 
-function writePresent(writer: BackwardWriter, entry: ProtoEntry, value: JsonValue): void {
-  const { table, elem } = entry.value;
-  if (table.type === "list" && !table.wrapped) {
-    const list = value as JsonValue[];
-    for (let i = list.length - 1; i >= 0; i--) {
-      writeValue(writer, elem!, list[i] ?? undefined);
-      writer.unsigned(entry.tag);
-    }
-    return;
+function writeList(
+  writer: BackwardWriter,
+  elem: ProtoValue,
+  tag: number,
+  list: JsonValue[],
+  top: number,
+): void {
+  for (let i = list.length - 1; i >= 0; i--) {
+    writeValue(writer, elem, list[i] ?? undefined, top);
+    writer.unsigned(tag);
   }
-  if (table.type === "map") {
-    writeMap(writer, entry, value as JsonObject);
-    return;
-  }
-  writeValue(writer, entry.value, value);
-  writer.unsigned(entry.tag);
 }
 
-function writeMap(writer: BackwardWriter, entry: ProtoEntry, map: JsonObject): void {
+function writeMap(writer: BackwardWriter, entry: ProtoField, map: JsonObject, top: number): void {
   const elem = entry.value.elem!;
-  const keys = Object.keys(map).sort(byBytes);
+  const keys = Object.keys(map);
+  if (keys.length > 1) keys.sort(keys.some((key) => SURROGATE.test(key)) ? byBytes : undefined);
   for (let i = keys.length - 1; i >= 0; i--) {
     const key = keys[i]!;
     const before = writer.length;
     const value = map[key] ?? undefined;
-    if (value !== undefined || elem.table.type !== "bytes") {
-      writeValue(writer, elem, value);
+    if (value !== undefined || elem.code !== plan.BYTES) {
+      writeValue(writer, elem, value, top);
       writer.unsigned(2 * 8 + elem.wire);
     }
     writer.string(key);
@@ -100,70 +109,71 @@ const SURROGATE = /[\ud800-\udfff]/;
 
 /** UTF-16 order is not byte order beyond the basic plane. */
 function byBytes(a: string, b: string): number {
-  if (!SURROGATE.test(a) && !SURROGATE.test(b)) return a < b ? -1 : 1;
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }
 
 /** A value without its tag; undefined is Go's zero value. */
-function writeValue(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined): void {
-  switch (of.table.type) {
-    case "string":
+function writeValue(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined, top: number): void {
+  switch (of.code) {
+    case plan.STRING:
       writer.string((value as string | undefined) ?? "");
       return;
-    case "bool":
+    case plan.BOOL:
       writer.byte(value === true ? 1 : 0);
       return;
-    case "int32":
-    case "int64":
+    case plan.INT:
       writer.integer((value as number | bigint | undefined) ?? 0);
       return;
-    case "double":
+    case plan.DOUBLE:
       writer.double(Number(value ?? 0));
       return;
-    case "bytes":
+    case plan.BYTES:
       writer.base64((value as string | undefined) ?? "");
       return;
     default: {
       const before = writer.length;
-      writeMessage(writer, of, value);
+      writeMessage(writer, of, value, top);
       writer.unsigned(writer.length - before);
     }
   }
 }
 
-function writeMessage(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined): void {
-  switch (of.table.type) {
-    case "struct":
-      writeStruct(writer, of.struct, (value as JsonObject | undefined) ?? {});
+function writeMessage(
+  writer: BackwardWriter,
+  of: ProtoValue,
+  value: JsonValue | undefined,
+  top: number,
+): void {
+  switch (of.code) {
+    case plan.STRUCT:
+      writeStruct(writer, of.struct, (value as JsonObject | undefined) ?? {}, top);
       return;
-    case "time":
-    case "microTime":
+    case plan.TIME:
+    case plan.MICRO_TIME:
       writeTime(writer, value);
       return;
-    case "quantity":
+    case plan.QUANTITY:
       writer.string((value as string | undefined) ?? "0");
       writer.byte(TAG_1_BYTES);
       return;
-    case "intOrString":
+    case plan.INT_OR_STRING:
       writeIntOrString(writer, value);
       return;
-    case "duration":
+    case plan.DURATION:
       writer.integer(typeof value === "string" ? parseDuration(value) : 0);
       writer.byte(TAG_1_VARINT);
       return;
-    case "raw":
+    case plan.RAW:
       if (value === undefined) return;
-      writer.string(of.table.ref === RAW_EXTENSION ? rawExtensionText(value) : objectJson(value));
+      if (of.plan.table.ref === RAW_EXTENSION) writer.string(rawExtensionText(value));
+      else writer.string(sharedFieldSetText(value) ?? objectJson(value));
       writer.byte(TAG_1_BYTES);
       return;
-    case "list":
-      for (const item of [...((value as JsonValue[] | undefined) ?? [])].reverse()) {
-        writeValue(writer, of.elem!, item ?? undefined);
-        writer.byte(TAG_1_BYTES);
-      }
+    case plan.LIST:
+      writeList(writer, of.elem!, TAG_1_BYTES, (value as JsonValue[] | undefined) ?? [], top);
       return;
     default:
-      writeUnion(writer, of, value);
+      writeUnion(writer, of, value, top);
   }
 }
 
@@ -190,21 +200,21 @@ function writeIntOrString(writer: BackwardWriter, value: JsonValue | undefined):
  * JSONSchemaPropsOrBool { 1 allows, 2 schema }, …OrArray { 1 schema, 2 schemas }, …OrStringArray { 1 schema,
  * 2 texts }.
  */
-function writeUnion(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined): void {
-  if (of.table.type === "schemaOrBool") {
+function writeUnion(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined, top: number): void {
+  if (of.plan.table.type === "schemaOrBool") {
     const isSchema = typeof value === "object" && value !== null;
-    if (isSchema) writeSchema(writer, of, value, TAG_2_BYTES);
+    if (isSchema) writeSchema(writer, of, value, TAG_2_BYTES, top);
     writer.byte(isSchema || value === true ? 1 : 0);
     writer.byte(TAG_1_VARINT);
     return;
   }
   if (!Array.isArray(value)) {
-    if (value !== undefined && value !== null) writeSchema(writer, of, value, TAG_1_BYTES);
+    if (value !== undefined && value !== null) writeSchema(writer, of, value, TAG_1_BYTES, top);
     return;
   }
   for (const item of [...value].reverse()) {
     if (typeof item !== "string") {
-      writeSchema(writer, of, item, TAG_2_BYTES);
+      writeSchema(writer, of, item, TAG_2_BYTES, top);
       continue;
     }
     writer.string(item);
@@ -212,9 +222,15 @@ function writeUnion(writer: BackwardWriter, of: ProtoValue, value: JsonValue | u
   }
 }
 
-function writeSchema(writer: BackwardWriter, of: ProtoValue, value: JsonValue, tag: number): void {
+function writeSchema(
+  writer: BackwardWriter,
+  of: ProtoValue,
+  value: JsonValue,
+  tag: number,
+  top: number,
+): void {
   const before = writer.length;
-  writeStruct(writer, of.struct, value as JsonObject);
+  writeStruct(writer, of.struct, value as JsonObject, top);
   writer.unsigned(writer.length - before);
   writer.byte(tag);
 }

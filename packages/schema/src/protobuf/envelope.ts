@@ -4,7 +4,6 @@
  */
 import { CodedError } from "@quorate/base";
 import type { GroupVersionKind, JsonObject } from "@quorate/object";
-import { checkObject } from "../decode/check-object.ts";
 import { apiVersionOf, parseApiVersion, type SchemaRegistry } from "../schema-registry.ts";
 import { BackwardWriter } from "./backward-writer.ts";
 import { decodeMessage } from "./decode-message.ts";
@@ -39,7 +38,7 @@ export function encodeProtobuf(schema: SchemaRegistry, gvk: GroupVersionKind, ob
  * it.
  */
 export function wrapProtobuf(gvk: GroupVersionKind, message: Uint8Array): Buffer {
-  const names = namesOf(gvk);
+  const names = envelopeNames(gvk);
   const bytes = Buffer.allocUnsafe(
     names.length + itemHeadBytes(message.length) + message.length + ENVELOPE_TAIL.length,
   );
@@ -59,14 +58,14 @@ function envelopeHead(gvk: GroupVersionKind, messageBytes: number): Buffer {
   const writer = new BackwardWriter();
   writer.unsigned(messageBytes);
   writer.byte(TAG_2_BYTES);
-  writer.raw(namesOf(gvk));
+  writer.raw(envelopeNames(gvk));
   return writer.finish();
 }
 
 const knownNames = new WeakMap<GroupVersionKind, Uint8Array>();
 
 /** The magic, and the part of an envelope that names the kind. */
-function namesOf(gvk: GroupVersionKind): Uint8Array {
+export function envelopeNames(gvk: GroupVersionKind): Uint8Array {
   const known = knownNames.get(gvk);
   if (known !== undefined) return known;
   const writer = new BackwardWriter();
@@ -131,8 +130,7 @@ export function decodeProtobuf(
   const type = schema.typeOf(gvk);
   const resolve = (ref: string) => schema.resolve(ref);
   const object = { kind: gvk.kind, apiVersion: apiVersionOf(gvk.group, gvk.version) };
-  decodeMessage(type, new ForwardReader(message, 0, listedObjectsMax), resolve, object);
-  return checkObject(type, object, resolve).object;
+  return decodeMessage(type, new ForwardReader(message, 0, listedObjectsMax), resolve, object);
 }
 
 /** What surrounds the items of a list, and the bytes of all together. */
@@ -174,9 +172,14 @@ function itemHeadBytes(length: number): number {
 
 /** Writes the tag of `items` and the length of one; returns the place behind it. */
 export function writeItemHead(into: Buffer, at: number, length: number): number {
+  into[at] = TAG_2_BYTES;
+  return writeVarint(into, at + 1, length);
+}
+
+/** Returns the place behind it. */
+export function writeVarint(into: Buffer | number[], at: number, value: number): number {
   let place = at;
-  into[place++] = TAG_2_BYTES;
-  let rest = length;
+  let rest = value;
   for (; rest > 0x7f; rest = Math.floor(rest / 128)) into[place++] = (rest % 128) | 0x80;
   into[place++] = rest;
   return place;

@@ -4,9 +4,11 @@
  */
 import { CodedError } from "@quorate/base";
 import { jsonInteger, tooManyObjects } from "@quorate/object";
-import { BYTES, FIXED32, FIXED64, VARINT } from "./proto-plan.ts";
+import { DELIMITED, FIXED32, FIXED64, VARINT } from "./proto-plan.ts";
+import { utf8At } from "./short-strings.ts";
 
-const TWO_28 = 0x1000_0000;
+/** A double holds the bits of so many bytes of a varint exactly. */
+const EXACT_BYTES = 7;
 
 /** The error of every malformed message. */
 export function badProtobuf(message: string): CodedError {
@@ -37,6 +39,12 @@ export class ForwardReader {
 
   /** A tag or a length. */
   unsigned(end: number): number {
+    const first = this.#byte(end);
+    return first < 0x80 ? first : this.#longUnsigned(end);
+  }
+
+  #longUnsigned(end: number): number {
+    this.at--;
     let value = 0;
     let factor = 1;
     for (let i = 0; i < 5; i++) {
@@ -58,7 +66,7 @@ export class ForwardReader {
   integer(end: number): number | bigint {
     let low = 0;
     let factor = 1;
-    for (let i = 0; i < 4; i++) {
+    for (let i = 0; i < EXACT_BYTES; i++) {
       const byte = this.#byte(end);
       low += (byte & 0x7f) * factor;
       if (byte < 0x80) return low;
@@ -66,11 +74,11 @@ export class ForwardReader {
     }
     let high = 0n;
     let shift = 0n;
-    for (let i = 4; i < 10; i++) {
+    for (let i = EXACT_BYTES; i < 10; i++) {
       const byte = this.#byte(end);
       high |= BigInt(byte & 0x7f) << shift;
       shift += 7n;
-      if (byte < 0x80) return jsonInteger(BigInt.asIntN(64, high * BigInt(TWO_28) + BigInt(low)));
+      if (byte < 0x80) return jsonInteger(BigInt.asIntN(64, high * BigInt(factor) + BigInt(low)));
     }
     throw badProtobuf("proto: integer overflow");
   }
@@ -89,7 +97,7 @@ export class ForwardReader {
 
   string(end: number): string {
     const until = this.endOfValue(end);
-    const text = this.#buffer.toString("utf8", this.at, until);
+    const text = utf8At(this.#buffer, this.at, until);
     this.at = until;
     return text;
   }
@@ -109,12 +117,22 @@ export class ForwardReader {
     return bytes;
   }
 
+  /** Moves behind the next `tag`; false, at `end`, if there is none. */
+  seek(tag: number, end: number): boolean {
+    while (this.at < end) {
+      const found = this.unsigned(end);
+      if (found === tag) return true;
+      this.skip(found & 7, end);
+    }
+    return false;
+  }
+
   /** Passes over a value of a field that is unknown. */
   skip(wire: number, end: number): void {
     if (wire === VARINT) while (this.#byte(end) >= 0x80);
     else if (wire === FIXED64) this.#skip(8, end);
     else if (wire === FIXED32) this.#skip(4, end);
-    else if (wire === BYTES) this.at = this.endOfValue(end);
+    else if (wire === DELIMITED) this.at = this.endOfValue(end);
     else throw badProtobuf(`proto: illegal wire type ${wire}`);
   }
 

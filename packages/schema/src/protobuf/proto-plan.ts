@@ -1,83 +1,122 @@
 /**
- * A TypeTable prepared for protobuf: tags instead of numbers, number codes instead of words, references
- * resolved on first use.
+ * A TypeTable prepared for protobuf: tags instead of numbers, and for each the place of its field in the JSON
+ * object. References are resolved on first use.
  */
-import type { FieldTable, ProtoSlot, TypeName, TypeTable, ValueTable } from "../kind.ts";
-
-/** Finds a struct by name. */
-export type Resolve = (ref: TypeName) => TypeTable;
+import {
+  BOOL,
+  BYTES,
+  DOUBLE,
+  type FieldPlan,
+  INT,
+  LIST,
+  MAP,
+  planOf,
+  type Resolve,
+  type TypePlan,
+  type ValuePlan,
+} from "../decode/type-plan.ts";
+import type { ProtoSlot, TypeTable } from "../kind.ts";
 
 /** Wire types. */
 export const VARINT = 0,
   FIXED64 = 1,
-  BYTES = 2,
+  DELIMITED = 2,
   FIXED32 = 5;
 
 /** How one value is encoded. */
 export class ProtoValue {
-  readonly table: ValueTable;
+  readonly plan: ValuePlan;
+  readonly code: number;
   readonly elem: ProtoValue | undefined;
   readonly wire: number;
-  /** A scalar of wire type varint or fixed64: a list of it may come packed. */
-  readonly isNumber: boolean;
   readonly #resolve: Resolve;
   #struct: ProtoPlan | undefined;
 
-  constructor(table: ValueTable, resolve: Resolve) {
-    this.table = table;
+  constructor(plan: ValuePlan, resolve: Resolve) {
+    const { code, elem } = plan;
+    this.plan = plan;
+    this.code = code;
+    this.elem = elem && new ProtoValue(elem, resolve);
+    this.wire = code === INT || code === BOOL ? VARINT : code === DOUBLE ? FIXED64 : DELIMITED;
     this.#resolve = resolve;
-    this.elem = table.elem === undefined ? undefined : new ProtoValue(table.elem, resolve);
-    const isVarint = table.type === "int32" || table.type === "int64" || table.type === "bool";
-    this.isNumber = isVarint || table.type === "double";
-    this.wire = isVarint ? VARINT : table.type === "double" ? FIXED64 : BYTES;
   }
 
   /** The struct, or JSONSchemaProps for the unions of apiextensions. */
   get struct(): ProtoPlan {
-    if (this.#struct === undefined) {
-      const ref = this.table.ref ?? "";
-      const isStruct = this.table.type === "struct";
-      const name = isStruct ? ref : ref.replace(/JSONSchemaPropsOr\w+$/, "JSONSchemaProps");
-      this.#struct = protoPlanOf(this.#resolve(name), this.#resolve);
-    }
+    this.#struct ??= protoPlanOf(this.plan.struct.type, this.#resolve);
     return this.#struct;
   }
 }
 
-/** One number of a message: a field, or an embedded struct whose fields are in the same JSON object. */
-export class ProtoEntry {
-  readonly number: number;
-  readonly tag: number;
-  readonly field: FieldTable | undefined;
+/** A field of a message. */
+export class ProtoField {
+  readonly plan: FieldPlan;
+  /** Among the fields of the JSON object. */
+  readonly index: number;
   readonly value: ProtoValue;
-  readonly name: string;
-  readonly pointer: boolean;
+  /** A list or map whose items each have the field's tag. */
+  readonly isRepeated: boolean;
+  /** What is not a pointer, list, map or byte string is written even when absent. */
+  readonly isAlwaysWritten: boolean;
+  readonly tag: number;
+  readonly embedded = undefined;
 
-  constructor(slot: ProtoSlot, resolve: Resolve) {
-    const embedded: ValueTable = { type: "struct", ref: slot.embedded ?? "", goType: "" };
-    this.number = slot.number;
-    this.field = slot.field;
-    this.value = new ProtoValue(slot.field?.value ?? embedded, resolve);
-    this.name = slot.field?.name ?? "";
-    this.pointer = slot.field?.pointer ?? false;
-    const isRepeated = this.value.elem !== undefined && !this.value.table.wrapped;
-    const isNumberList = isRepeated && this.value.table.type === "list" && this.value.elem!.isNumber;
-    const wire = isNumberList ? this.value.elem!.wire : isRepeated ? BYTES : this.value.wire;
-    this.tag = slot.number * 8 + wire;
+  constructor(number: number, plan: FieldPlan, resolve: Resolve) {
+    this.plan = plan;
+    this.index = plan.index;
+    this.value = new ProtoValue(plan, resolve);
+    const isList = plan.code === LIST && !plan.table.wrapped;
+    this.isRepeated = isList || plan.code === MAP;
+    this.isAlwaysWritten = !plan.pointer && plan.code < LIST && plan.code !== BYTES;
+    this.tag = number * 8 + (isList ? this.value.elem! : this.value).wire;
   }
 }
 
-/** A message: its entries by number. */
-export class ProtoPlan {
-  readonly type: TypeTable;
+/** An embedded struct: a message of its own in protobuf, whose fields are in the outer JSON object. */
+interface EmbeddedStruct {
+  readonly tag: number;
+  readonly embedded: ProtoMessage;
+}
+
+/** The entries of a message. */
+export interface ProtoMessage {
   /** Ascending by number. */
-  readonly entries: readonly ProtoEntry[];
-  readonly byNumber = new Map<number, ProtoEntry>();
+  readonly entries: readonly (ProtoField | EmbeddedStruct)[];
+  readonly byNumber: readonly (ProtoField | EmbeddedStruct | undefined)[];
+}
+
+/** A struct as a message. */
+export class ProtoPlan {
+  readonly json: TypePlan;
+  readonly message: ProtoMessage;
+  /** In the order of the JSON object; undefined for `kind` and `apiVersion`, which no message has. */
+  readonly fields: (ProtoField | undefined)[];
+  readonly byName = new Map<string, ProtoField>();
 
   constructor(type: TypeTable, resolve: Resolve) {
-    this.type = type;
-    this.entries = type.proto.map((slot) => new ProtoEntry(slot, resolve));
-    for (const entry of this.entries) this.byNumber.set(entry.number, entry);
+    this.json = planOf(type, resolve);
+    this.fields = type.fields.map(() => undefined);
+    this.message = this.#messageOf(type.proto, resolve);
+  }
+
+  #messageOf(slots: readonly ProtoSlot[], resolve: Resolve): ProtoMessage {
+    const entries: (ProtoField | EmbeddedStruct)[] = [];
+    for (const { number, field, embedded } of slots) {
+      if (embedded !== undefined) {
+        const inner = this.#messageOf(resolve(embedded).proto, resolve);
+        entries.push({ tag: number * 8 + DELIMITED, embedded: inner });
+        continue;
+      }
+      const plan = this.json.byName.get(field!.name);
+      if (plan === undefined) continue;
+      const entry = new ProtoField(number, plan, resolve);
+      this.fields[plan.index] = entry;
+      this.byName.set(plan.name, entry);
+      entries.push(entry);
+    }
+    const byNumber = new Array(Math.max(0, ...slots.map(({ number }) => number)) + 1).fill(undefined);
+    for (const entry of entries) byNumber[entry.tag >>> 3] = entry;
+    return { entries, byNumber };
   }
 }
 

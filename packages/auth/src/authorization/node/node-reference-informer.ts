@@ -5,7 +5,7 @@
  */
 import type { Clock, Log } from "@quorate/base";
 import { type KubernetesObject, objectIn, stringIn } from "@quorate/object";
-import { IndexInformer, type ObjectStores } from "@quorate/registry";
+import { IndexInformer, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { NodeReferences } from "./node-references.ts";
 import { referencesOfPod } from "./pod-references.ts";
 import { secretsOfVolume } from "./volume-secrets.ts";
@@ -15,6 +15,10 @@ const MIRROR = "kubernetes.io/config.mirror";
 interface Part {
   readonly group: string;
   readonly resource: string;
+  /** All that `set` reads and that can change; `spec` if absent. */
+  readonly paths?: readonly string[];
+  /** It counts only once `spec.nodeName` is set. */
+  readonly isPlaced?: boolean;
   readonly set: (references: NodeReferences, key: string, object: KubernetesObject) => void;
   readonly remove?: (references: NodeReferences, key: string) => void;
 }
@@ -24,11 +28,8 @@ function placed(group: string, resource: string): Part {
   return {
     group,
     resource,
-    set: (references, key, { spec }) => {
-      const node = stringIn(spec, "nodeName");
-      if (node === "") references.removeSource(key);
-      else references.setSource(key, node, [key]);
-    },
+    isPlaced: true,
+    set: (references, key, { spec }) => references.setSource(key, stringIn(spec, "nodeName"), [key]),
   };
 }
 
@@ -36,10 +37,15 @@ const PARTS: readonly Part[] = [
   {
     group: "",
     resource: "pods",
+    paths: [
+      "spec",
+      "metadata.annotations",
+      "status.resourceClaimStatuses",
+      "status.extendedResourceClaimStatus",
+    ],
+    isPlaced: true,
     set: (references, key, pod) => {
       const node = stringIn(pod.spec, "nodeName");
-      // It may have replaced a pod of its name while the watch was disconnected.
-      if (node === "") return references.removeSource(key);
       // Safety: nodes create mirror pods themselves, and must not gain permissions through them.
       const isMirror = pod.metadata.annotations?.[MIRROR] !== undefined;
       const inNamespace = (reference: string): string => {
@@ -102,17 +108,27 @@ export class NodeReferenceInformer {
     return this.#references;
   }
 
-  #follow({ group, resource, set, remove }: Part): IndexInformer {
+  #follow({ group, resource, set, remove, paths = ["spec"], isPlaced }: Part): IndexInformer {
     const references = this.#references;
     const keyOf = (name: string): string => `${resource}/${name}`;
     return new IndexInformer(
       { store: this.#stores.store(group, resource), clock: this.#clock, log: this.#log },
       {
-        set: (name, object) => set(references, keyOf(name), object.decode()),
+        set: (name, object, previous) => {
+          if (previous && paths.every((path) => isUnchanged(object, previous, path))) return;
+          if (!isPlaced || object.valueAt("spec.nodeName")) {
+            set(references, keyOf(name), object.decodeWithoutManagedFields());
+          } else references.removeSource(keyOf(name));
+        },
         remove: (name) => (remove ?? removeSource)(references, keyOf(name)),
       },
     );
   }
+}
+
+function isUnchanged(object: StoredObject, previous: StoredObject, path: string): boolean {
+  const [now, before] = [object.bytesAt(path), previous.bytesAt(path)];
+  return now && before ? now.equals(before) : now === before;
 }
 
 function removeSource(references: NodeReferences, key: string): void {

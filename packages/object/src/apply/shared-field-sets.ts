@@ -1,0 +1,42 @@
+/**
+ * Interns the field sets of managedFields. They are half of an object's JSON and most of its nodes, and many
+ * objects have the same. A shared set is frozen, and is neither parsed nor serialized again.
+ */
+import { BoundedCache } from "@quorate/base";
+import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
+import { parseJson } from "../parse-json.ts";
+import { isObject } from "../patch/json-equal.ts";
+import { freezeFields } from "./managed-fields.ts";
+
+/** Bound: shared sets, and the length of one. */
+const SETS_MAX = 256;
+const LENGTH_MAX = 8_192;
+/** Sharing a set costs more than parsing it, so only one in this many cache misses does it. */
+const LEARNING_EVERY = 13;
+
+const sets = new BoundedCache<string, JsonObject>(SETS_MAX);
+const texts = new WeakMap<object, string>();
+let misses = 0;
+
+/** As `parseJson`; the result may be shared, and is frozen then. */
+export function parseFieldSet(text: string): JsonValue {
+  const known = text.length > LENGTH_MAX ? undefined : sets.get(text);
+  if (known !== undefined) return known;
+  const fields = parseJson(text);
+  if (++misses % LEARNING_EVERY === 0 && isObject(fields) && shareFieldSet(fields)) sets.set(text, fields);
+  return fields;
+}
+
+/** Freezes a set that nobody else has, and caches its text. False if it is too long or not canonical. */
+export function shareFieldSet(fields: JsonObject): boolean {
+  const text = objectJson(fields);
+  if (text.length > LENGTH_MAX || !freezeFields(fields)) return false;
+  texts.set(fields, text);
+  return true;
+}
+
+/** The JSON of a shared set; undefined for any other value. */
+export function sharedFieldSetText(fields: unknown): string | undefined {
+  return texts.get(fields as object);
+}

@@ -1,0 +1,181 @@
+/**
+ * The objects of one kind as they are stored in protobuf, and what can be read from their messages without
+ * decoding them whole. A stored value is kube-apiserver's encoding without the two empty fields at the end of
+ * the envelope. Every reader of protobuf accepts that, and it tells us that the value is defaulted and
+ * normalised, so that its message can be served as it is.
+ */
+import { BoundedCache, type BytePool } from "@quorate/base";
+import type { GroupVersionKind, JsonObject, JsonValue, KubernetesObject } from "@quorate/object";
+import { type Resolve, STRUCT } from "../decode/type-plan.ts";
+import type { TypeTable } from "../kind.ts";
+import { apiVersionOf, type SchemaRegistry } from "../schema-registry.ts";
+import { BackwardWriter } from "./backward-writer.ts";
+import { MessageDecoder } from "./decode-message.ts";
+import { writeStruct } from "./encode-message.ts";
+import { envelopeNames, writeVarint } from "./envelope.ts";
+import { ForwardReader } from "./forward-reader.ts";
+import { messageJson } from "./message-json.ts";
+import { type ProtoField, type ProtoPlan, protoPlanOf } from "./proto-plan.ts";
+
+const TAG_METADATA = 0x0a;
+const TAG_MESSAGE = 0x12;
+const TAG_RESOURCE_VERSION = 0x32;
+/** Bound: paths come from our code and from the selectable fields of kinds. */
+const PATHS_MAX = 100;
+
+/** Offsets in a message: the fields of its metadata, and the length and value of their resourceVersion. */
+interface VersionPlace {
+  readonly metadataStart: number;
+  readonly metadataEnd: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Reads and writes the stored messages of one kind. Its type has no RawExtension and no union. */
+export class StoredMessages {
+  readonly #kind: string;
+  readonly #apiVersion: string;
+  readonly #names: Uint8Array;
+  readonly #type: TypeTable;
+  readonly #resolve: Resolve;
+  readonly #paths = new BoundedCache<string, readonly (ProtoField | undefined)[]>(PATHS_MAX);
+  #knownPlan: ProtoPlan | undefined;
+
+  constructor(schema: SchemaRegistry, gvk: GroupVersionKind) {
+    this.#kind = gvk.kind;
+    this.#apiVersion = apiVersionOf(gvk.group, gvk.version);
+    this.#names = envelopeNames(gvk);
+    this.#type = schema.typeOf(gvk);
+    this.#resolve = (ref) => schema.resolve(ref);
+  }
+
+  get #plan(): ProtoPlan {
+    this.#knownPlan ??= protoPlanOf(this.#type, this.#resolve);
+    return this.#knownPlan;
+  }
+
+  /** The value to store. resourceVersion and selfLink are left out; `object` is not changed. */
+  encode(object: KubernetesObject): Buffer {
+    const metadata = { ...object.metadata, resourceVersion: undefined, selfLink: undefined };
+    const writer = new BackwardWriter();
+    writeStruct(writer, this.#plan, { ...object, metadata } as unknown as JsonObject);
+    writer.unsigned(writer.length);
+    writer.byte(TAG_MESSAGE);
+    writer.raw(this.#names);
+    return writer.finish();
+  }
+
+  /** The message of a stored value with its resourceVersion; undefined unless `encode` wrote the value. */
+  served(stored: Buffer, revision: number, pool?: BytePool): Buffer | undefined {
+    const names = this.#names;
+    for (let i = 0; i < names.length; i++) if (stored[i] !== names[i]) return undefined;
+    if (stored[names.length] !== TAG_MESSAGE) return undefined;
+    try {
+      const reader = new ForwardReader(stored, names.length + 1);
+      if (reader.endOfValue(stored.length) !== stored.length) return undefined;
+      return this.withVersion(stored.subarray(reader.at), revision, pool);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** A copy of a message with another resourceVersion. */
+  withVersion(message: Buffer, revision: number, pool?: BytePool): Buffer {
+    const { metadataStart, metadataEnd, start, end } = versionPlace(message);
+    const version = String(revision);
+    const metadataBytes = metadataEnd - metadataStart - (end - start) + 1 + version.length;
+    const head = [TAG_METADATA];
+    writeVarint(head, 1, metadataBytes);
+    const length = head.length + metadataBytes + message.length - metadataEnd;
+    const out = pool ? pool.allocate(length) : Buffer.allocUnsafe(length);
+    let at = 0;
+    for (const byte of head) out[at++] = byte;
+    for (let i = metadataStart; i < start; i++) out[at++] = message[i]!;
+    out[at++] = version.length;
+    for (let i = 0; i < version.length; i++) out[at++] = version.charCodeAt(i);
+    message.copy(out, at, end);
+    return out;
+  }
+
+  /** A fresh object, without the field at `skipped` if that is given. */
+  decode(message: Buffer, skipped?: string): KubernetesObject {
+    const field = skipped === undefined ? undefined : this.#fieldsAlong(skipped).at(-1);
+    const decoder = new MessageDecoder(new ForwardReader(message), field);
+    const object = { kind: this.#kind, apiVersion: this.#apiVersion };
+    return decoder.struct(this.#plan, message.length, object) as unknown as KubernetesObject;
+  }
+
+  json(message: Buffer): Buffer {
+    return messageJson(this.#plan, message, `{"kind":"${this.#kind}","apiVersion":"${this.#apiVersion}"`);
+  }
+
+  metadataJson(message: Buffer): Buffer {
+    const [metadata] = this.#fieldsAlong("metadata");
+    return messageJson(metadata!.value.struct, this.bytesAt(message, "metadata")!, "{");
+  }
+
+  /** Decodes only the value at a path such as `spec.nodeName`, which leads through no embedded struct. */
+  valueAt(message: Buffer, path: string): JsonValue | undefined {
+    const fields = this.#fieldsAlong(path);
+    const last = fields.at(-1);
+    const reader = new ForwardReader(message);
+    const end = enter(reader, fields, fields.length - 1);
+    return last && end >= 0 ? new MessageDecoder(reader).field(last, end) : undefined;
+  }
+
+  /** The encoding of the struct, list or map at such a path; undefined if it is absent. */
+  bytesAt(message: Buffer, path: string): Buffer | undefined {
+    const fields = this.#fieldsAlong(path);
+    const last = fields.at(-1);
+    const reader = new ForwardReader(message);
+    if (last?.isRepeated === false) {
+      const end = enter(reader, fields, fields.length);
+      return end < 0 ? undefined : message.subarray(reader.at, end);
+    }
+    const end = enter(reader, fields, fields.length - 1);
+    if (last === undefined || end < 0 || !reader.seek(last.tag, end)) return undefined;
+    const start = reader.at;
+    let until: number;
+    do {
+      reader.skip(last.tag & 7, end);
+      until = reader.at;
+    } while (reader.at < end && reader.unsigned(end) === last.tag);
+    return message.subarray(start, until);
+  }
+
+  /** Undefined for the names that the type does not have. */
+  #fieldsAlong(path: string): readonly (ProtoField | undefined)[] {
+    let fields = this.#paths.get(path);
+    if (fields === undefined) {
+      let struct: ProtoPlan | undefined = this.#plan;
+      fields = path.split(".").map((name) => {
+        const field = struct?.byName.get(name);
+        struct = field?.value.code === STRUCT ? field.value.struct : undefined;
+        return field;
+      });
+      this.#paths.set(path, fields);
+    }
+    return fields;
+  }
+}
+
+/** Moves the reader into the first `count` fields, one inside the other; gives their end, -1 if absent. */
+function enter(reader: ForwardReader, fields: readonly (ProtoField | undefined)[], count: number): number {
+  let end = reader.size;
+  for (let i = 0; i < count; i++) {
+    const field = fields[i];
+    if (field === undefined || !reader.seek(field.tag, end)) return -1;
+    end = reader.endOfValue(end);
+  }
+  return end;
+}
+
+/** Throws CodedError `BadProtobuf` unless the message begins with metadata that has a resourceVersion. */
+function versionPlace(message: Buffer): VersionPlace {
+  const reader = new ForwardReader(message, message[0] === TAG_METADATA ? 1 : message.length);
+  const metadataEnd = reader.endOfValue(message.length);
+  const metadataStart = reader.at;
+  reader.seek(TAG_RESOURCE_VERSION, metadataEnd);
+  const start = reader.at;
+  return { metadataStart, metadataEnd, start, end: reader.endOfValue(metadataEnd) };
+}
