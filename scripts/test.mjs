@@ -102,7 +102,7 @@ const turbo = [
   "--log-order=grouped",
   "--log-prefix=none",
   "--",
-  `--config=${join(ROOT, "scripts", "test-groups", "ava.config.mjs")}`,
+  `--config=${join(ROOT, "scripts", "test-groups", "ava-config.mjs")}`,
 ];
 count.endRun(await run("turbo", turbo, (line) => count.readLine(line)));
 
