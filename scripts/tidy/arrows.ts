@@ -47,7 +47,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   ],
   audit: ["base", "object", "types:metrics", "config", "webhook", "auth"],
   encryption: ["base", "types:mvcc", "object", "types:metrics", "config", "types:schema", "registry"],
-  controllers: ["base", "object", "pki", "schema", "crd", "kinds", "registry", "client"],
+  controllers: ["base", "object", "pki", "schema", "crd", "kinds", "registry", "admission", "client"],
   apiserver: [
     "base",
     "object",

@@ -16,6 +16,7 @@ export const CONTROLLER_NAMES = [
   "persistentvolume-protection-controller",
   "volumeattributesclass-protection-controller",
   "validatingadmissionpolicy-status-controller",
+  "resourcequota-controller",
 ] as const;
 
 /** One of CONTROLLER_NAMES. */

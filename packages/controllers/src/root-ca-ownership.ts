@@ -2,11 +2,11 @@
  * Decides whether a controller writes the `ca.crt` of an object. kube-controller-manager publishes its own
  * `--root-ca-file`, which may differ from ours; if both insisted they would overwrite each other for ever.
  */
+
+import { isControllerManagerRunning } from "@quorate/admission";
 import type { KubernetesObject } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
-import type { Lease } from "@quorate/schema/api/coordination/v1";
 import type { ControllerContext } from "./controller.ts";
-import { findObject } from "./write-as-server.ts";
 
 /** How long kube-controller-manager has to fill a new object; it may run without that controller. */
 const HEAD_START_MS = 3_000;
@@ -76,12 +76,7 @@ export class RootCaOwnership {
     return bundle !== this.#rootCa.rootCertificate && bundle.includes("-----BEGIN CERTIFICATE-----");
   }
 
-  async #isLeaseHeld(): Promise<boolean> {
-    const { stores, clock } = this.#context;
-    const leases = stores.store("coordination.k8s.io", "leases");
-    const found = await findObject(leases, "kube-system", "kube-controller-manager", true);
-    const spec = (found?.decode() as Lease | undefined)?.spec;
-    if (!spec?.holderIdentity) return false;
-    return Date.parse(spec.renewTime ?? "") + (spec.leaseDurationSeconds ?? 0) * 1_000 > clock.wallMs();
+  #isLeaseHeld(): Promise<boolean> {
+    return isControllerManagerRunning(this.#context.stores, this.#context.clock);
   }
 }

@@ -26,6 +26,7 @@ import {
   claimProtection,
   volumeProtection,
 } from "./protection/storage-protection.ts";
+import { QuotaStatus } from "./quota/quota-status.ts";
 import type { RemoteServers } from "./remote-servers.ts";
 import { RoleAggregation } from "./roles/role-aggregation.ts";
 import { ServiceEndpoints, type ServiceEndpointsOptions } from "./service/service-endpoints.ts";
@@ -100,6 +101,8 @@ function loopNamed(name: ControllerName, given: ControllersOptions): Controller 
       return attributesClassProtection(options);
     case "validatingadmissionpolicy-status-controller":
       return new PolicyStatus(options);
+    case "resourcequota-controller":
+      return new QuotaStatus(options);
   }
 }
 

@@ -11,10 +11,12 @@ import { DEVICES_SUFFIX, usageOf } from "./quota-usage.ts";
 
 const GROUP = "resource.k8s.io";
 
-/** Adds them to the `usage` of a new claim, less what its pod was charged for. */
+type ClaimRequest = Pick<AdmissionRequest, "object" | "namespace">;
+
+/** Adds them to the `usage` of a claim, less what its pod was charged for. */
 export async function addExtendedResources(
   usage: Resources,
-  request: AdmissionRequest,
+  request: ClaimRequest,
   objects: ObjectLookup,
 ): Promise<void> {
   const pod = await chargedPod(request, objects);
@@ -36,7 +38,7 @@ export async function addExtendedResources(
 
 /** The pod for whose requests the scheduler makes this claim. Safety: a pod pays for one claim alone. */
 async function chargedPod(
-  { object, namespace }: AdmissionRequest,
+  { object, namespace }: ClaimRequest,
   objects: ObjectLookup,
 ): Promise<KubernetesObject | undefined> {
   const owner = owningPod(object!);
@@ -47,7 +49,10 @@ async function chargedPod(
   if (named !== "") return named === object!.metadata.name ? pod : undefined;
   const claims = await objects.listStored(GROUP, "resourceclaims", namespace);
   const hasOther = claims.some(
-    (claim) => claim.json.includes(owner.uid) && owningPod(claim.decode())?.uid === owner.uid,
+    (claim) =>
+      claim.name !== object!.metadata.name &&
+      claim.json.includes(owner.uid) &&
+      owningPod(claim.decode())?.uid === owner.uid,
   );
   return hasOther ? undefined : pod;
 }

@@ -1,0 +1,246 @@
+/**
+ * resourcequota-controller: writes the limits and the usage of each ResourceQuota into its status, which
+ * admission enforces and charges. It watches only the resources that some quota counts, and is inactive while
+ * kube-controller-manager holds its Lease.
+ *
+ * Safety: admission charges an object before it is stored, so a count may miss it. As in
+ * kube-controller-manager, usage is therefore lowered only when something was released, or at a resync.
+ */
+import { addExtendedResources, isControllerManagerRunning, isInScope, usageOf } from "@quorate/admission";
+import { WorkQueue } from "@quorate/client/work-queue";
+import { addAll, type Resources, resourcesOf } from "@quorate/kinds";
+import { hasField, jsonEqual, type KubernetesObject, objectJson, stringMapIn } from "@quorate/object";
+import { ObjectInformer, ObjectLookup, type StoredObject } from "@quorate/registry";
+import type { ResourceTable } from "@quorate/schema";
+import type { Controller, ControllerContext } from "../controller.ts";
+import { changeObject, findObject } from "../write-as-server.ts";
+import { countedResources, qualifiedName } from "./counted-resources.ts";
+
+/** As --resource-quota-sync-period. It releases the charges of writes that failed after admission. */
+const RESYNC_MS = 300_000;
+/** While kube-controller-manager runs, or a quota names a resource that is not served. */
+const RECHECK_MS = 10_000;
+/** Admission has already charged new objects, so they are counted in batches. */
+const NEW_OBJECTS_MS = 1_000;
+const CONCURRENCY = 5;
+/** The resources whose usage depends on more than the number of objects. */
+const MEASURED = new Set(["pods", "services", "persistentvolumeclaims", "resourceclaims.resource.k8s.io"]);
+
+interface TrackedQuota {
+  /** The uid and the spec. */
+  readonly identity: string;
+  /** When usage may next be lowered, by `clock.now()`. */
+  lowersAtMs: number;
+  /** By counted resource, then by object name: the usage that was last seen. */
+  counted: Map<string, Map<string, string>>;
+}
+
+/** See the file's comment. */
+export class QuotaStatus implements Controller {
+  readonly name = "resourcequota-controller";
+  readonly #context: ControllerContext;
+  /** By namespace and name. */
+  readonly #quotas = new Map<string, Map<string, TrackedQuota>>();
+  /** By counted resource. */
+  readonly #informers = new Map<string, ObjectInformer>();
+  #quotaInformer: ObjectInformer | undefined;
+  #queue: WorkQueue | undefined;
+
+  constructor(context: ControllerContext) {
+    this.#context = context;
+  }
+
+  start(): void {
+    const { clock, log, stores } = this.#context;
+    this.#queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
+      clock,
+      concurrency: CONCURRENCY,
+      run: (key) => this.#sync(key),
+      failed: (quota, why) => log("warn", `${this.name} failed, retrying`, { quota, why }),
+    });
+    this.#quotaInformer = new ObjectInformer(
+      { store: stores.store("", "resourcequotas"), clock, log },
+      {
+        seen: (quota) => this.#track(quota),
+        gone: ({ namespace, name }) => this.#forget(namespace, name),
+        restarted: () => this.#quotas.clear(),
+      },
+    );
+    this.#quotaInformer.start();
+  }
+
+  async stop(): Promise<void> {
+    this.#quotaInformer?.stop();
+    await this.#queue?.stop();
+    this.#quotas.clear();
+    this.#stopUnusedInformers();
+  }
+
+  #track(stored: StoredObject): void {
+    const { namespace, name } = stored;
+    const { metadata, spec = {}, status } = stored.decode();
+    const identity = `${metadata.uid} ${objectJson(spec)}`;
+    const quotas = this.#quotas.get(namespace) ?? new Map<string, TrackedQuota>();
+    // Admission's charges change only the status.
+    if (quotas.get(name)?.identity === identity && hasField(status, "hard")) return;
+    this.#quotas.set(namespace, quotas.set(name, { identity, lowersAtMs: 0, counted: new Map() }));
+    this.#queue?.add(`${namespace}/${name}`);
+  }
+
+  #forget(namespace: string, name: string): void {
+    const quotas = this.#quotas.get(namespace);
+    quotas?.delete(name);
+    if (quotas?.size === 0) this.#quotas.delete(namespace);
+    this.#stopUnusedInformers();
+  }
+
+  #stopUnusedInformers(): void {
+    const quotas = [...this.#quotas.values()].flatMap((byName) => [...byName.values()]);
+    for (const [resource, informer] of this.#informers) {
+      if (quotas.some(({ counted }) => counted.has(resource))) continue;
+      informer.stop();
+      this.#informers.delete(resource);
+    }
+  }
+
+  #watch(resource: ResourceTable): ObjectInformer {
+    const { clock, log, stores } = this.#context;
+    let informer = this.#informers.get(qualifiedName(resource));
+    if (informer !== undefined) return informer;
+    informer = new ObjectInformer(
+      { store: stores.store(resource.group, resource.resource), clock, log, skipsUnreadable: true },
+      {
+        seen: (object) => this.#changed(resource, object, false),
+        gone: (object) => this.#changed(resource, object, true),
+      },
+    );
+    this.#informers.set(qualifiedName(resource), informer);
+    informer.start();
+    return informer;
+  }
+
+  #changed(resource: ResourceTable, object: StoredObject, isGone: boolean): void {
+    for (const [name, quota] of this.#quotas.get(object.namespace) ?? []) {
+      const usages = quota.counted.get(qualifiedName(resource));
+      if (usages === undefined) continue;
+      const key = `${object.namespace}/${name}`;
+      const before = usages.get(object.name);
+      const isMeasured = !isGone && MEASURED.has(qualifiedName(resource));
+      const usage = isMeasured ? fingerprint(object.decode(), resource) : "";
+      if (isGone) usages.delete(object.name);
+      else usages.set(object.name, usage);
+      if (isGone || (before !== undefined && before !== usage)) {
+        quota.lowersAtMs = 0;
+        this.#queue?.add(key);
+      } else if (before === undefined) this.#queue?.addAfter(`${key}/batch`, NEW_OBJECTS_MS);
+    }
+  }
+
+  async #sync(key: string): Promise<number | undefined> {
+    const [namespace = "", name = "", batch] = key.split("/");
+    if (batch !== undefined) {
+      // A key of its own, because the quota's key has the timer of the resync.
+      this.#queue?.add(`${namespace}/${name}`);
+      return undefined;
+    }
+    const { stores, clock, schema } = this.#context;
+    const tracked = this.#quotas.get(namespace)?.get(name);
+    if (tracked === undefined) return undefined;
+    if (await isControllerManagerRunning(stores, clock)) {
+      tracked.counted.clear();
+      this.#stopUnusedInformers();
+      return RECHECK_MS;
+    }
+    const store = stores.store("", "resourcequotas");
+    const quota = (await findObject(store, namespace, name))?.decode();
+    if (quota === undefined) return undefined;
+    const hard = stringMapIn(quota.spec, "hard");
+    const sources = Object.keys(hard).map((one) => [one, countedResources(one, schema)] as const);
+    const known = sources.filter(([, resources]) => resources.length > 0).map(([one]) => one);
+    const lowers = tracked.lowersAtMs <= clock.now();
+    if (lowers) tracked.lowersAtMs = clock.now() + RESYNC_MS;
+    try {
+      const total = await this.#count(quota, tracked, new Set(sources.flatMap(([, resources]) => resources)));
+      await changeObject(store, clock, {
+        ...{ namespace, name, uid: quota.metadata.uid, subresource: "status", manager: this.name },
+        change: (current) => {
+          // A charge since the quota was read may be for an object that the count has missed.
+          const isCharged = !jsonEqual(current.status, quota.status);
+          if (lowers && isCharged) tracked.lowersAtMs = 0;
+          return setStatus(current, hard, usedOf(current, known, total, lowers && !isCharged));
+        },
+      });
+    } catch (error) {
+      if (lowers) tracked.lowersAtMs = 0;
+      throw error;
+    }
+    const dueMs = Math.max(tracked.lowersAtMs - clock.now(), NEW_OBJECTS_MS);
+    return known.length < sources.length ? Math.min(dueMs, RECHECK_MS) : dueMs;
+  }
+
+  async #count(
+    quota: KubernetesObject,
+    tracked: TrackedQuota,
+    resources: ReadonlySet<ResourceTable>,
+  ): Promise<Resources> {
+    const { stores } = this.#context;
+    const { namespace = "" } = quota.metadata;
+    const names = [...resources].map(qualifiedName);
+    tracked.counted = new Map(names.map((one) => [one, tracked.counted.get(one) ?? new Map()]));
+    const total: Resources = new Map();
+    for (const resource of resources) {
+      const name = qualifiedName(resource);
+      // The watch begins before the list, so that no deletion falls between them.
+      await this.#watch(resource).untilCaughtUp();
+      const { items } = await stores.store(resource.group, resource.resource).list({ namespace });
+      const usages = tracked.counted.get(name)!;
+      for (const item of items) {
+        const object = MEASURED.has(name) ? item.decode() : ({ metadata: {} } as KubernetesObject);
+        if (!usages.has(item.name))
+          usages.set(item.name, MEASURED.has(name) ? fingerprint(object, resource) : "");
+        if (!isInScope(quota, object, name === "pods")) continue;
+        const usage = usageOf(object, resource);
+        if (resource.group === "resource.k8s.io") {
+          await addExtendedResources(usage, { object, namespace }, new ObjectLookup(stores));
+        }
+        addAll(total, usage);
+      }
+    }
+    return total;
+  }
+}
+
+/** Changes whenever the object's usage, or the scope that it is in, may have. */
+function fingerprint(object: KubernetesObject, resource: ResourceTable): string {
+  const { activeDeadlineSeconds, volumeAttributesClassName } = object.spec ?? {};
+  return [...usageOf(object, resource), activeDeadlineSeconds, volumeAttributesClassName].join();
+}
+
+function usedOf(
+  quota: KubernetesObject,
+  names: readonly string[],
+  total: Resources,
+  lowers: boolean,
+): Record<string, string> {
+  const before = resourcesOf(stringMapIn(quota.status, "used"));
+  const entries = names.map((name) => {
+    const [old, counted] = [before.get(name), total.get(name)];
+    const keepsOld = !lowers && old !== undefined && (counted === undefined || old.compare(counted) > 0);
+    return [name, String((keepsOld ? old : counted) ?? 0)];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns whether the status has changed. */
+function setStatus(
+  quota: KubernetesObject,
+  hard: Record<string, string>,
+  used: Record<string, string>,
+): boolean {
+  const { status } = quota;
+  if (jsonEqual(stringMapIn(status, "hard"), hard) && jsonEqual(stringMapIn(status, "used"), used))
+    return false;
+  quota.status = { hard, used };
+  return true;
+}
