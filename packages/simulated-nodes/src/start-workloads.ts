@@ -1,76 +1,138 @@
 /**
  * The workload controllers and the scheduler, for clusters without kube-controller-manager and
- * kube-scheduler. Like those they are API clients, so admission, quotas and policies apply to them.
+ * kube-scheduler. Like those they are API clients, so admission, quotas and policies apply to them. They
+ * share their caches, and each writes under its own name.
  */
 import { type Log, messageOf } from "@quorate/base";
-import type { ApiEndpoint } from "@quorate/client";
+import type { ApiClient, ApiEndpoint } from "@quorate/client";
 import { openApiClient } from "./open-api-client.ts";
+import { autoscalerController } from "./workloads/autoscalers.ts";
 import { cronJobController } from "./workloads/cron-jobs.ts";
 import { daemonSetController } from "./workloads/daemon-sets.ts";
 import { deploymentController } from "./workloads/deployments.ts";
 import { disruptionController } from "./workloads/disruption-budgets.ts";
-import { endpointSliceController } from "./workloads/endpoint-slices.ts";
+import { endpointSliceController, endpointsController } from "./workloads/endpoint-slices.ts";
 import { jobController } from "./workloads/jobs.ts";
+import { loadBalancerController } from "./workloads/load-balancers.ts";
 import { NodeLifecycleController } from "./workloads/node-lifecycle.ts";
-import { type CachedResource, ObjectCache } from "./workloads/object-cache.ts";
+import { ObjectCache } from "./workloads/object-cache.ts";
 import { PodScheduler } from "./workloads/pod-scheduler.ts";
 import { replicaSetController } from "./workloads/replica-sets.ts";
 import { statefulSetController } from "./workloads/stateful-sets.ts";
-import { ensureDefaultClass, VolumeBinder } from "./workloads/volume-binder.ts";
+import { ensureDefaultClass, externalProvisioner, VolumeBinder } from "./workloads/volume-binder.ts";
 
-const CORE = "/api/v1";
-const APPS = "/apis/apps/v1";
-const BATCH = "/apis/batch/v1";
+const PREFIXES = {
+  pods: "/api/v1",
+  nodes: "/api/v1",
+  namespaces: "/api/v1",
+  services: "/api/v1",
+  endpoints: "/api/v1",
+  replicationcontrollers: "/api/v1",
+  persistentvolumeclaims: "/api/v1",
+  persistentvolumes: "/api/v1",
+  replicasets: "/apis/apps/v1",
+  deployments: "/apis/apps/v1",
+  statefulsets: "/apis/apps/v1",
+  daemonsets: "/apis/apps/v1",
+  controllerrevisions: "/apis/apps/v1",
+  jobs: "/apis/batch/v1",
+  cronjobs: "/apis/batch/v1",
+  horizontalpodautoscalers: "/apis/autoscaling/v2",
+  leases: "/apis/coordination.k8s.io/v1",
+  poddisruptionbudgets: "/apis/policy/v1",
+  storageclasses: "/apis/storage.k8s.io/v1",
+  endpointslices: "/apis/discovery.k8s.io/v1",
+} as const;
 
-/** Run them once per cluster: they have no leader election. `ready` never rejects. */
+/** The shared cache of a resource, writing as one controller. */
+type Caches = (resource: keyof typeof PREFIXES) => ObjectCache;
+type Start = (of: Caches, log: Log, api: ApiClient) => { stop(): Promise<void> };
+
+const SCALABLE = [
+  ["ReplicaSet", "replicasets"],
+  ["Deployment", "deployments"],
+  ["StatefulSet", "statefulsets"],
+  ["ReplicationController", "replicationcontrollers"],
+] as const;
+
+/** What kube-controller-manager and kube-scheduler do, by their names for it. */
+const CONTROLLERS: Readonly<Record<string, Start>> = {
+  "node-lifecycle-controller": (of, log) => new NodeLifecycleController(of("nodes"), of("leases"), log),
+  "default-scheduler": (of, log, api) => {
+    const [claims, namespaces] = [of("persistentvolumeclaims"), of("namespaces")];
+    return new PodScheduler(api, { pods: of("pods"), nodes: of("nodes"), claims, namespaces }, log);
+  },
+  "persistentvolume-binder-controller": (of, log, api) => {
+    const [claims, volumes] = [of("persistentvolumeclaims"), of("persistentvolumes")];
+    return new VolumeBinder(api, { claims, volumes, classes: of("storageclasses"), pods: of("pods") }, log);
+  },
+  "replicaset-controller": (of, log) =>
+    replicaSetController("ReplicaSet", of("replicasets"), of("pods"), log),
+  "replicationcontroller-controller": (of, log) =>
+    replicaSetController("ReplicationController", of("replicationcontrollers"), of("pods"), log),
+  "deployment-controller": (of, log) => deploymentController(of("deployments"), of("replicasets"), log),
+  "job-controller": (of, log) => jobController(of("jobs"), of("pods"), log),
+  "cronjob-controller": (of, log) => cronJobController(of("cronjobs"), of("jobs"), log),
+  "daemonset-controller": (of, log) => {
+    const [sets, revisions] = [of("daemonsets"), of("controllerrevisions")];
+    return daemonSetController({ sets, pods: of("pods"), nodes: of("nodes"), revisions }, log);
+  },
+  "statefulset-controller": (of, log) => {
+    const [claims, revisions] = [of("persistentvolumeclaims"), of("controllerrevisions")];
+    return statefulSetController({ sets: of("statefulsets"), pods: of("pods"), claims, revisions }, log);
+  },
+  "disruption-controller": (of, log) => {
+    const workloads = SCALABLE.map(([, resource]) => of(resource));
+    return disruptionController(of("poddisruptionbudgets"), of("pods"), workloads, log);
+  },
+  "horizontal-pod-autoscaler-controller": (of, log) => {
+    const targets = new Map(SCALABLE.map(([kind, resource]) => [kind, of(resource)]));
+    return autoscalerController(of("horizontalpodautoscalers"), targets, log);
+  },
+  "endpointslice-controller": (of, log) =>
+    endpointSliceController(of("services"), of("endpointslices"), of("pods"), log),
+  "endpoints-controller": (of, log) => endpointsController(of("services"), of("endpoints"), of("pods"), log),
+  "service-lb-controller": (of, log) => loadBalancerController(of("services"), log),
+};
+
+/** What a cloud provider and a storage driver add to a kube-controller-manager. */
+const INFRASTRUCTURE: Readonly<Record<string, Start>> = {
+  "service-lb-controller": CONTROLLERS["service-lb-controller"]!,
+  "volume-provisioner": (of, log) =>
+    externalProvisioner(of("persistentvolumeclaims"), of("persistentvolumes"), of("storageclasses"), log),
+};
+
+/**
+ * Run them once per cluster: they have no leader election. `ready` never rejects. With `realControllers`,
+ * beside kube-controller-manager and kube-scheduler, only volumes and load balancers are simulated.
+ */
 export function startWorkloads(
   access: ApiEndpoint,
   log: Log,
+  { realControllers = false } = {},
 ): { ready: Promise<void>; stop(): Promise<void> } {
-  const api = openApiClient(access);
-  const caches: ObjectCache[] = [];
-  const follow = (of: CachedResource): ObjectCache => {
-    const cache = new ObjectCache(api, of, log);
-    caches.push(cache);
-    return cache;
-  };
-  const pods = follow({ prefix: CORE, resource: "pods" });
-  const nodes = follow({ prefix: CORE, resource: "nodes" });
-  const leases = follow({ prefix: "/apis/coordination.k8s.io/v1", resource: "leases" });
-  const sets = follow({ prefix: APPS, resource: "replicasets" });
-  const jobs = follow({ prefix: BATCH, resource: "jobs" });
-  const deployments = follow({ prefix: APPS, resource: "deployments" });
-  const statefulSets = follow({ prefix: APPS, resource: "statefulsets" });
-  const budgets = follow({ prefix: "/apis/policy/v1", resource: "poddisruptionbudgets" });
-  const claims = follow({ prefix: CORE, resource: "persistentvolumeclaims" });
-  const volumes = follow({ prefix: CORE, resource: "persistentvolumes" });
-  const classes = follow({ prefix: "/apis/storage.k8s.io/v1", resource: "storageclasses" });
-  const controllers: readonly { stop(): Promise<void> }[] = [
-    new NodeLifecycleController(nodes, leases, log),
-    new PodScheduler(api, pods, nodes, claims, log),
-    new VolumeBinder(api, { claims, volumes, classes, pods }, log),
-    replicaSetController(sets, pods, log),
-    deploymentController(deployments, sets, log),
-    jobController(jobs, pods, log),
-    cronJobController(follow({ prefix: BATCH, resource: "cronjobs" }), jobs, log),
-    daemonSetController(follow({ prefix: APPS, resource: "daemonsets" }), pods, nodes, log),
-    statefulSetController(statefulSets, pods, claims, log),
-    disruptionController(budgets, pods, [sets, deployments, statefulSets], log),
-    endpointSliceController(
-      follow({ prefix: CORE, resource: "services" }),
-      follow({ prefix: "/apis/discovery.k8s.io/v1", resource: "endpointslices" }),
-      pods,
-      log,
-    ),
-  ];
+  const shared = openApiClient(access, "quorate-workloads");
+  const clients = [shared];
+  const caches = new Map<string, ObjectCache>();
+  const controllers = Object.entries(realControllers ? INFRASTRUCTURE : CONTROLLERS).map(([name, start]) => {
+    const api = openApiClient(access, name);
+    clients.push(api);
+    const of: Caches = (resource) => {
+      const cache =
+        caches.get(resource) ?? ObjectCache.watch(shared, { prefix: PREFIXES[resource], resource }, log);
+      caches.set(resource, cache);
+      return cache.writingAs(api, name);
+    };
+    return start(of, log, api);
+  });
   return {
-    ready: ensureDefaultClass(api).catch((error: unknown) => {
+    ready: ensureDefaultClass(shared).catch((error: unknown) => {
       log("warn", "failed to create the default StorageClass", { why: messageOf(error) });
     }),
     stop: async () => {
-      for (const cache of caches) cache.stop();
+      for (const cache of caches.values()) cache.stop();
       await Promise.all(controllers.map((controller) => controller.stop()));
-      api.close();
+      for (const client of clients) client.close();
     },
   };
 }

@@ -23,8 +23,9 @@ import { ScriptedRun } from "../containers/scripted-run.ts";
 import { type ContainerKind, type ContainerRecord, readContainerStatus } from "./container-record.ts";
 import { environmentOf } from "./environment.ts";
 import { EventWriter } from "./event-writer.ts";
+import { findMissingConfig } from "./missing-config.ts";
 import type { PodContext } from "./pod-context.ts";
-import { containerScript } from "./pod-script.ts";
+import { containerScript, scriptMistakes } from "./pod-script.ts";
 import { isSidecar, phaseOf, podStatus, withWrittenTimes } from "./pod-status.ts";
 import { PodVolumes } from "./pod-volumes.ts";
 import { StatusWriter } from "./status-writer.ts";
@@ -36,6 +37,8 @@ const BACK_OFF_MS_MAX = 300_000;
 /** A run of this length resets the backoff. */
 const FORGIVEN_MS = 600_000;
 const GRACE_SECONDS = 30;
+/** The polling interval for a missing ConfigMap or Secret. */
+const CONFIG_RETRY_MS = 1_000;
 const KINDS: readonly (readonly [ContainerKind, string])[] = [
   ["init", "initContainers"],
   ["main", "containers"],
@@ -64,6 +67,9 @@ export class PodRunner {
   readonly #status: StatusWriter;
   readonly #events: EventWriter;
   readonly #timer = new WakeableTimer();
+  /** The messages of the warnings that have had their Event. */
+  readonly #warned = new Set<string>();
+  #hasVolumes = false;
   #pod: KubernetesObject;
   #ran: Promise<void>;
   #ending: Promise<void> | undefined;
@@ -89,6 +95,7 @@ export class PodRunner {
     });
     this.#events = new EventWriter(api, { component: "kubelet", host: context.nodeName });
     for (const kind of ["init", "main", "ephemeral"] as const) this.#learn(kind);
+    this.#checkAnnotations();
     this.#ran = this.#run().catch((error: unknown) => {
       log("warn", "a pod can't run", { pod: this.#path, why: messageOf(error) });
     });
@@ -112,6 +119,7 @@ export class PodRunner {
     this.#pod = pod;
     this.#status.observe(pod);
     for (const name of this.#learn("ephemeral")) void this.#keepRunning(this.containers.get(name)!);
+    this.#checkAnnotations();
     if (pod.metadata.deletionTimestamp !== undefined) void this.#end();
     for (const { run } of this.containers.values()) run?.changed();
     this.#timer.wake();
@@ -273,6 +281,7 @@ export class PodRunner {
         void this.#status.write();
         await this.#timer.wait(script().waiting === "" ? dueMs - Date.now() : undefined);
       }
+      await this.#waitForConfig(record);
       if (this.#isStopping) return undefined;
       startedMs = Date.now();
     }
@@ -290,6 +299,33 @@ export class PodRunner {
     record.state = { is: "terminated", exitCode, startedMs, finishedMs: Date.now() };
     void this.#status.write();
     return exitCode;
+  }
+
+  async #waitForConfig(record: ContainerRecord): Promise<void> {
+    while (!this.#isStopping) {
+      const container = this.containerSpec(record.name);
+      const missing = await findMissingConfig(this.#context.api, this.#pod, container, !this.#hasVolumes);
+      if (!missing?.isVolume) this.#hasVolumes = true;
+      if (missing === undefined || this.#isStopping) return;
+      const { isVolume, message } = missing;
+      record.state = isVolume
+        ? { is: "waiting", reason: record.kind === "init" ? "PodInitializing" : "ContainerCreating" }
+        : { is: "waiting", reason: "CreateContainerConfigError", message };
+      void this.#status.write();
+      this.#warn(isVolume ? "FailedMount" : "Failed", isVolume ? message : `Error: ${message}`);
+      await this.#timer.wait(CONFIG_RETRY_MS);
+    }
+  }
+
+  #checkAnnotations(): void {
+    for (const mistake of scriptMistakes(this.#pod, [...this.containers.keys()]))
+      this.#warn("InvalidAnnotation", mistake);
+  }
+
+  #warn(reason: string, message: string): void {
+    if (this.#warned.has(message)) return;
+    this.#warned.add(message);
+    this.#events.write(this.#pod, "Warning", reason, message);
   }
 
   async #start(container: KnownContainer, startedMs: number): Promise<ContainerRun> {

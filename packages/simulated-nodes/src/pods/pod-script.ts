@@ -29,6 +29,36 @@ export interface ContainerScript {
 /** The default run time of init containers, and of containers in pods that run to completion. */
 const SHORT_RUN_MS = 1_000;
 
+const DURATION = "a duration such as 5s";
+const isDuration = (value: string) => !Number.isNaN(parseDuration(value));
+/** By name: what a value must be. */
+const VALUES: ReadonlyMap<string, readonly [expected: string, isValid: (value: string) => boolean]> = new Map(
+  [
+    ["start-after", [DURATION, isDuration]],
+    ["waiting", ["", () => true]],
+    ["ready-after", [`${DURATION}, or never`, (value) => value === "never" || isDuration(value)]],
+    ["run-for", [`${DURATION}, or ever`, (value) => value === "ever" || isDuration(value)]],
+    ["exit-code", ["a number of up to three digits", (value) => /^\d{1,3}$/.test(value)]],
+    ["stop-after", [DURATION, isDuration]],
+    ["log", ["", () => true]],
+  ],
+);
+
+/** A message for each of the pod's `node.quorate/` annotations that has no effect. */
+export function scriptMistakes(pod: KubernetesObject, containers: readonly string[]): string[] {
+  return Object.entries(pod.metadata.annotations ?? {}).flatMap(([key, value]) => {
+    if (!key.startsWith(SCRIPT_PREFIX)) return [];
+    const [name = "", ...suffix] = key.slice(SCRIPT_PREFIX.length).split(".");
+    const [expected, isValid] = VALUES.get(name) ?? [];
+    const ignored = `the annotation ${key} is ignored`;
+    if (isValid === undefined) return `${ignored}: the known names are ${[...VALUES.keys()].join(", ")}`;
+    if (suffix.length > 0 && !containers.includes(suffix.join("."))) {
+      return `${ignored}: the pod's containers are ${containers.join(", ")}`;
+    }
+    return isValid(value) ? [] : `${ignored}: "${value}" is not ${expected}`;
+  });
+}
+
 /** An unparsable value counts as absent. */
 export function containerScript(pod: KubernetesObject, container: string): ContainerScript {
   const annotations = pod.metadata.annotations ?? {};

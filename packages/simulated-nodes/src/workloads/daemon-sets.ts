@@ -8,10 +8,12 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { unfitReason } from "./node-fit.ts";
+import { ineligibleReason } from "./node-fit.ts";
 import type { ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
-import { availableInMs, isActive, isReady, podOf, templateHash } from "./pods-of-template.ts";
+import { availability, isActive, isReady, podOf, templateHash } from "./pods-of-template.ts";
+import { recordRevision } from "./revision-history.ts";
+import { share } from "./rollout.ts";
 
 const HASH_LABEL = "controller-revision-hash";
 /** The tolerations that every DaemonSet pod gets. */
@@ -24,20 +26,24 @@ const TOLERATIONS = [
   "unschedulable",
 ];
 
+/** What the controller watches. */
+export interface DaemonSetCaches {
+  readonly sets: ObjectCache;
+  readonly pods: ObjectCache;
+  readonly nodes: ObjectCache;
+  readonly revisions: ObjectCache;
+}
+
 /** The controller; it runs until it is stopped. */
-export function daemonSetController(
-  sets: ObjectCache,
-  pods: ObjectCache,
-  nodes: ObjectCache,
-  log: Log,
-): OwnerController {
+export function daemonSetController(caches: DaemonSetCaches, log: Log): OwnerController {
+  const { sets, pods, nodes } = caches;
   const controller = new OwnerController({
     name: "daemonset-controller",
     kind: "DaemonSet",
     log,
     owners: sets,
     owned: [pods],
-    sync: (set) => sync(set, sets, pods, nodes),
+    sync: (set) => sync(set, caches),
   });
   nodes.onChange(() => controller.addAll(sets.all()));
   return controller;
@@ -83,46 +89,46 @@ function nodeOf(pod: KubernetesObject): string {
 
 async function sync(
   set: KubernetesObject,
-  sets: ObjectCache,
-  pods: ObjectCache,
-  nodes: ObjectCache,
+  { sets, pods, nodes, revisions }: DaemonSetCaches,
 ): Promise<number | undefined> {
   const hash = templateHash(objectIn(set.spec, "template"));
   const own = pods.ownedBy(set.metadata.uid!).filter(isActive);
   const byNode = new Map(own.map((pod) => [nodeOf(pod), pod]));
-  const wanted: string[] = [];
-  for (const node of nodes.all()) {
-    const name = node.metadata.name!;
-    if (
-      unfitReason(podFor(set, name), { ...node, spec: { ...node.spec, unschedulable: false } }, []) ===
-      undefined
-    ) {
-      wanted.push(name);
-    }
-  }
+  const inUse = own.map((pod) => `${set.metadata.name}-${pod.metadata.labels?.[HASH_LABEL]}`);
+  await recordRevision(set, revisions, HASH_LABEL, inUse);
+  // With the template's own node affinity, which each pod has replaced by one for its node.
+  const { affinity } = objectIn(objectIn(set.spec, "template"), "spec");
+  const sample = podFor(set, "");
+  sample.spec = { ...sample.spec, affinity };
+  const wanted = [...nodes.all()]
+    .filter((node) => ineligibleReason(sample, node) === undefined)
+    .map((node) => node.metadata.name!);
   const isOld = ({ metadata }: KubernetesObject): boolean => metadata.labels?.[HASH_LABEL] !== hash;
   await Promise.all(wanted.filter((node) => !byNode.has(node)).map((node) => pods.create(podFor(set, node))));
   for (const [node, pod] of byNode) if (!wanted.includes(node)) await pods.delete(pod);
-  // Rolling update: one pod at a time, and only while all others are ready.
-  const old = own.find(isOld);
-  const isRolling = stringIn(objectIn(set.spec, "updateStrategy"), "type") !== "OnDelete";
-  const isWhole = own.length >= wanted.length && own.every((pod) => pod === old || isReady(pod));
-  if (old !== undefined && isRolling && isWhole) await pods.delete(old);
+  const strategy = objectIn(set.spec, "updateStrategy");
+  if (stringIn(strategy, "type") !== "OnDelete") {
+    const staying = own.filter((pod) => wanted.includes(nodeOf(pod)));
+    const limit = share(objectIn(strategy, "rollingUpdate")["maxUnavailable"], wanted.length, true);
+    let room = Math.max(limit, 1) - (wanted.length - availability(staying, set).available);
+    // Replacing a pod that is not available costs no availability.
+    for (const pod of staying.filter(isOld)) {
+      if (availability([pod], set).available === 0 || room-- > 0) await pods.delete(pod);
+    }
+  }
   const now = pods.ownedBy(set.metadata.uid!).filter(isActive);
-  const available = now.filter(
-    (pod) => availableInMs(pod, numberIn(set.spec, "minReadySeconds"), Date.now()) === 0,
-  );
+  const { available, requeueMs } = availability(now, set);
   const status = {
     desiredNumberScheduled: wanted.length,
     currentNumberScheduled: now.length,
     numberMisscheduled: 0,
     numberReady: now.filter(isReady).length,
-    numberAvailable: available.length,
-    numberUnavailable: Math.max(wanted.length - available.length, 0),
+    numberAvailable: available,
+    numberUnavailable: Math.max(wanted.length - available, 0),
     updatedNumberScheduled: now.filter((pod) => !isOld(pod)).length,
     observedGeneration: numberIn(set.metadata, "generation"),
   };
   const isUpToDate = Object.entries(status).every(([name, value]) => numberIn(set.status, name) === value);
   if (!isUpToDate) await sets.patchStatus(set, status);
-  return undefined;
+  return requeueMs;
 }

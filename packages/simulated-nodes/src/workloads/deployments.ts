@@ -12,7 +12,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import type { ObjectCache } from "./object-cache.ts";
+import { hasCondition, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
 import { referenceTo, templateHash } from "./pods-of-template.ts";
 import { type RolloutSet, recreateStep, rollingStep, rolloutBounds } from "./rollout.ts";
@@ -20,7 +20,15 @@ import { type RolloutSet, recreateStep, rollingStep, rolloutBounds } from "./rol
 const HASH_LABEL = "pod-template-hash";
 const REVISION = "deployment.kubernetes.io/revision";
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+const OWN_ANNOTATIONS = "deployment.kubernetes.io/";
 const DEADLINE_SECONDS = 600;
+const FAILURE = "ReplicaFailure";
+const PAUSED = {
+  type: "Progressing",
+  status: "Unknown",
+  reason: "DeploymentPaused",
+  message: "Deployment is paused",
+};
 
 /** The controller; it runs until it is stopped. */
 export function deploymentController(deployments: ObjectCache, sets: ObjectCache, log: Log): OwnerController {
@@ -72,7 +80,8 @@ class Rollout {
     const found = this.#current();
     if (found === undefined && !isTrueIn(spec, "paused")) await this.#create();
     const current = this.#current();
-    if (current !== undefined) {
+    if (current === undefined) await this.#scalePaused();
+    else {
       await this.#numberRevision(current);
       const old = this.#all().filter((set) => set !== this.#current());
       const sets = [asRolloutSet(this.#current()!), old.map(asRolloutSet)] as const;
@@ -113,7 +122,6 @@ class Rollout {
     template["metadata"] = { ...objectIn(template, "metadata"), labels };
     const selector = objectIn(spec, "selector");
     const matchLabels = { ...objectIn(selector, "matchLabels"), [HASH_LABEL]: hash };
-    const { [LAST_APPLIED]: _, ...annotations } = metadata.annotations ?? {};
     await this.#sets.create({
       kind: "ReplicaSet",
       apiVersion: "apps/v1",
@@ -121,7 +129,7 @@ class Rollout {
         name: `${metadata.name}-${hash}`,
         namespace: metadata.namespace,
         labels,
-        annotations: { ...annotations, [REVISION]: String(this.#newestRevision() + 1) },
+        annotations: this.#annotations(String(this.#newestRevision() + 1)),
         ownerReferences: [referenceTo(this.#deployment)],
       },
       spec: {
@@ -133,6 +141,29 @@ class Rollout {
     } as unknown as KubernetesObject);
   }
 
+  /** The current ReplicaSet has the Deployment's annotations, such as `kubernetes.io/change-cause`. */
+  #annotations(revision: string): Record<string, string> {
+    const { metadata, spec } = this.#deployment;
+    const copied = Object.entries(metadata.annotations ?? {}).filter(
+      ([key]) => key !== LAST_APPLIED && !key.startsWith(OWN_ANNOTATIONS),
+    );
+    return {
+      ...Object.fromEntries(copied),
+      [REVISION]: revision,
+      [`${OWN_ANNOTATIONS}desired-replicas`]: String(this.#replicas),
+      [`${OWN_ANNOTATIONS}max-replicas`]: String(this.#replicas + rolloutBounds(spec, this.#replicas).surge),
+    };
+  }
+
+  /** A paused Deployment whose template has changed still scales, unless it was paused in a rollout. */
+  async #scalePaused(): Promise<void> {
+    const all = this.#all().sort((a, b) => revisionOf(b) - revisionOf(a));
+    const active = all.filter((set) => numberIn(set.spec, "replicas") > 0);
+    const set = active[0] ?? all[0];
+    if (set === undefined || active.length > 1 || numberIn(set.spec, "replicas") === this.#replicas) return;
+    await this.#sets.patch(set, { spec: { replicas: this.#replicas } });
+  }
+
   #newestRevision(): number {
     return Math.max(0, ...this.#all().map(revisionOf));
   }
@@ -142,10 +173,14 @@ class Rollout {
     const newest = this.#newestRevision();
     const isNewest = this.#all().every((set) => set === current || revisionOf(set) < revisionOf(current));
     const revision = String(isNewest ? newest : newest + 1);
-    const annotations = { [REVISION]: revision };
-    if (!isNewest) await this.#sets.patch(current, { metadata: { annotations } });
+    const annotations = this.#annotations(revision);
+    const minReadySeconds = numberIn(this.#deployment.spec, "minReadySeconds");
+    const isCurrent =
+      Object.entries(annotations).every(([key, value]) => current.metadata.annotations?.[key] === value) &&
+      numberIn(current.spec, "minReadySeconds") === minReadySeconds;
+    if (!isCurrent) await this.#sets.patch(current, { metadata: { annotations }, spec: { minReadySeconds } });
     if (this.#deployment.metadata.annotations?.[REVISION] !== revision) {
-      await this.#deployments.patch(this.#deployment, { metadata: { annotations } });
+      await this.#deployments.annotate(this.#deployment, { [REVISION]: revision });
     }
   }
 
@@ -167,6 +202,8 @@ class Rollout {
     const available = sum("availableReplicas");
     const updated = current === undefined ? 0 : numberIn(current.status, "replicas");
     const replicas = sum("replicas");
+    const wanted = this.#all().reduce((total, set) => total + numberIn(set.spec, "replicas"), 0);
+    const isPaused = isTrueIn(spec, "paused");
     const least = this.#replicas - rolloutBounds(spec, this.#replicas).missing;
     const isComplete = updated === this.#replicas && replicas === updated && available === updated;
     const counts = {
@@ -174,14 +211,15 @@ class Rollout {
       updatedReplicas: updated,
       readyReplicas: sum("readyReplicas"),
       availableReplicas: available,
-      unavailableReplicas: Math.max(replicas - available, 0),
+      unavailableReplicas: Math.max(wanted - available, 0),
       observedGeneration: numberIn(metadata, "generation"),
     };
     const isMoving = Object.entries(counts).some(([name, value]) => numberIn(status, name) !== value);
     const before = objectsIn(status, "conditions").find((one) => stringIn(one, "type") === "Progressing");
     const deadlineMs = 1000 * (numberIn(spec, "progressDeadlineSeconds") || DEADLINE_SECONDS);
     const leftMs = Date.parse(stringIn(before, "lastUpdateTime")) + deadlineMs - Date.now();
-    const isLate = !isComplete && !isMoving && leftMs <= 0;
+    const isLate = !isComplete && !isMoving && !isPaused && leftMs <= 0;
+    const failure = this.#all().flatMap((set) => objectsIn(set.status, "conditions"))[0];
     const name = current?.metadata.name ?? "";
     const conditions = [
       available >= least
@@ -192,34 +230,43 @@ class Rollout {
             "MinimumReplicasUnavailable",
             "Deployment does not have minimum availability.",
           ),
-      isComplete
-        ? condition(
-            "Progressing",
-            true,
-            "NewReplicaSetAvailable",
-            `ReplicaSet "${name}" has successfully progressed.`,
-          )
-        : isLate
+      ...(failure
+        ? [condition(FAILURE, true, stringIn(failure, "reason"), stringIn(failure, "message"))]
+        : []),
+      isPaused
+        ? PAUSED
+        : isComplete
           ? condition(
               "Progressing",
-              false,
-              "ProgressDeadlineExceeded",
-              `ReplicaSet "${name}" has timed out progressing.`,
+              true,
+              "NewReplicaSetAvailable",
+              `ReplicaSet "${name}" has successfully progressed.`,
             )
-          : condition("Progressing", true, "ReplicaSetUpdated", `ReplicaSet "${name}" is progressing.`),
+          : isLate
+            ? condition(
+                "Progressing",
+                false,
+                "ProgressDeadlineExceeded",
+                `ReplicaSet "${name}" has timed out progressing.`,
+              )
+            : condition("Progressing", true, "ReplicaSetUpdated", `ReplicaSet "${name}" is progressing.`),
     ];
     const changed = conditions.filter((one) => !isUpToDate(status, one));
-    if (isMoving || changed.length > 0) {
+    const isRecovered = failure === undefined && hasCondition(this.#deployment, FAILURE);
+    if (isMoving || isRecovered || changed.length > 0) {
       const isRenewed = isMoving && !isComplete;
       const told = conditions.filter(
         (one) => changed.includes(one) || (isRenewed && one.type === "Progressing"),
       );
       await this.#deployments.patchStatus(this.#deployment, {
         ...counts,
-        conditions: told.map((one) => withTimes(status, one)),
+        conditions: [
+          ...told.map((one) => withTimes(status, one)),
+          ...(isRecovered ? [{ type: FAILURE, $patch: "delete" }] : []),
+        ],
       });
     }
-    return isComplete || isLate || Number.isNaN(leftMs) ? undefined : Math.max(leftMs, 0) + 1000;
+    return isComplete || isLate || isPaused || Number.isNaN(leftMs) ? undefined : Math.max(leftMs, 0) + 1000;
   }
 }
 

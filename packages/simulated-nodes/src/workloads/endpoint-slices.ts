@@ -1,6 +1,7 @@
-/** endpointslice-controller: the addresses of the pods that a Service selects. */
+/** endpointslice-controller and endpoints-controller: the addresses of the pods that a Service selects. */
 import type { Log } from "@quorate/base";
 import {
+  isTrueIn,
   type JsonObject,
   jsonEqual,
   type KubernetesObject,
@@ -10,7 +11,7 @@ import {
   stringMapIn,
   stringsIn,
 } from "@quorate/object";
-import type { ObjectCache } from "./object-cache.ts";
+import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
 import { isReady, referenceTo } from "./pods-of-template.ts";
 
@@ -35,11 +36,45 @@ export function endpointSliceController(
     owned: [slices],
     sync: (service) => sync(service, slices, pods),
   });
-  pods.onChange((pod) => {
-    const selecting = [...services.all()].filter((service) => isSelected(service, pod));
-    if (selecting.length > 0) controller.addAll(selecting);
+  return followingPods(controller, services, pods);
+}
+
+/** The controller of the older Endpoints objects; it runs until it is stopped. */
+export function endpointsController(
+  services: ObjectCache,
+  endpoints: ObjectCache,
+  pods: ObjectCache,
+  log: Log,
+): OwnerController {
+  const controller = new OwnerController({
+    name: "endpoints-controller",
+    kind: "Service",
+    log,
+    owners: services,
+    owned: [endpoints],
+    sync: (service) => syncEndpoints(service, endpoints, pods),
+  });
+  return followingPods(controller, services, pods);
+}
+
+/** A change of a pod enqueues the Services that select it, and those that did before its labels changed. */
+function followingPods(
+  controller: OwnerController,
+  services: ObjectCache,
+  pods: ObjectCache,
+): OwnerController {
+  pods.onChange((pod, before = pod) => {
+    controller.addAll([...services.all()].filter((one) => isSelected(one, pod) || isSelected(one, before)));
   });
   return controller;
+}
+
+/** The pods with an address that have not terminated, by name. */
+function selectedPods(service: KubernetesObject, pods: ObjectCache): KubernetesObject[] {
+  const hasAddress = ({ status }: KubernetesObject) =>
+    stringIn(status, "podIP") !== "" && !["Succeeded", "Failed"].includes(stringIn(status, "phase"));
+  const selected = [...pods.all()].filter((pod) => isSelected(service, pod) && hasAddress(pod));
+  return selected.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1)).slice(0, ENDPOINTS_MAX);
 }
 
 function isSelected({ metadata, spec }: KubernetesObject, pod: KubernetesObject): boolean {
@@ -61,13 +96,17 @@ function portOf(port: JsonObject, pods: readonly KubernetesObject[]): JsonObject
   return { name: stringIn(port, "name"), port: number, protocol: stringIn(port, "protocol") || "TCP" };
 }
 
-function endpointOf(pod: KubernetesObject): JsonObject {
+function endpointOf(pod: KubernetesObject, { spec }: KubernetesObject): JsonObject {
   const { name = "", namespace = "", uid = "", deletionTimestamp } = pod.metadata;
   const isTerminating = deletionTimestamp !== undefined;
   const serving = isReady(pod);
   return {
     addresses: [stringIn(pod.status, "podIP")],
-    conditions: { ready: serving && !isTerminating, serving, terminating: isTerminating },
+    conditions: {
+      ready: isTrueIn(spec, "publishNotReadyAddresses") || (serving && !isTerminating),
+      serving,
+      terminating: isTerminating,
+    },
     nodeName: stringIn(pod.spec, "nodeName"),
     targetRef: { kind: "Pod", name, namespace, uid },
   };
@@ -76,11 +115,8 @@ function endpointOf(pod: KubernetesObject): JsonObject {
 async function sync(service: KubernetesObject, slices: ObjectCache, pods: ObjectCache): Promise<undefined> {
   if (Object.keys(stringMapIn(service.spec, "selector")).length === 0) return undefined;
   const isIpv4 = (stringsIn(service.spec, "ipFamilies")[0] ?? "IPv4") === "IPv4";
-  const selected = [...pods.all()].filter(
-    (pod) => isSelected(service, pod) && stringIn(pod.status, "podIP") !== "",
-  );
-  selected.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
-  const endpoints = isIpv4 ? selected.slice(0, ENDPOINTS_MAX).map(endpointOf) : [];
+  const selected = selectedPods(service, pods);
+  const endpoints = isIpv4 ? selected.map((pod) => endpointOf(pod, service)) : [];
   const ports = objectsIn(service.spec, "ports").map((port) => portOf(port, selected));
   const [found] = slices.ownedBy(service.metadata.uid!);
   if (found !== undefined) {
@@ -104,4 +140,52 @@ async function sync(service: KubernetesObject, slices: ObjectCache, pods: Object
     ports,
   } as unknown as KubernetesObject);
   return undefined;
+}
+
+async function syncEndpoints(
+  service: KubernetesObject,
+  cache: ObjectCache,
+  pods: ObjectCache,
+): Promise<undefined> {
+  const { spec, metadata } = service;
+  if (Object.keys(stringMapIn(spec, "selector")).length === 0) return;
+  const publishesAll = isTrueIn(spec, "publishNotReadyAddresses");
+  const selected = selectedPods(service, pods).filter(
+    (pod) => publishesAll || !pod.metadata.deletionTimestamp,
+  );
+  const addressesOf = (ready: boolean) =>
+    selected
+      .filter((pod) => (publishesAll || isReady(pod)) === ready)
+      .map((pod) => {
+        const { nodeName, targetRef } = endpointOf(pod, service);
+        return { ip: stringIn(pod.status, "podIP"), nodeName, targetRef };
+      });
+  const ports = objectsIn(spec, "ports").map((port) => {
+    const { name, ...unnamed } = portOf(port, selected);
+    return name === "" ? unnamed : { name, ...unnamed };
+  });
+  const lists = Object.entries({
+    addresses: addressesOf(true),
+    notReadyAddresses: addressesOf(false),
+    ports,
+  });
+  const subsets =
+    selected.length > 0 ? [Object.fromEntries(lists.filter(([, list]) => list.length > 0))] : [];
+  const found = cache.find(keyOf(service));
+  if (found !== undefined) {
+    if (!jsonEqual(objectsIn(found, "subsets"), subsets)) await cache.patch(found, { subsets });
+    return;
+  }
+  await cache.create({
+    kind: "Endpoints",
+    apiVersion: "v1",
+    metadata: {
+      name: metadata.name,
+      namespace: metadata.namespace,
+      labels: { ...metadata.labels, "endpoints.kubernetes.io/managed-by": "endpoint-controller" },
+      // Deviation: kube-controller-manager sets no owner, and deletes the object itself.
+      ownerReferences: [referenceTo({ ...service, kind: "Service", apiVersion: "v1" })],
+    },
+    subsets,
+  } as unknown as KubernetesObject);
 }

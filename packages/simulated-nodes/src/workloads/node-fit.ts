@@ -1,4 +1,4 @@
-/** The scheduler's filters: selectors, taints and capacity. kube-scheduler's other plugins are left out. */
+/** The scheduler's filters: selectors, taints, host ports and capacity. */
 import {
   type JsonObject,
   type KubernetesObject,
@@ -14,7 +14,7 @@ import { hasCondition } from "./object-cache.ts";
 
 /** The not-ready taint of every new node. Ignored here: the node's Ready condition is used instead. */
 const NOT_READY = "node.kubernetes.io/not-ready";
-const RESOURCES = ["cpu", "memory"];
+const CORDON = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
 /** Why a pod does not fit a node, with kube-scheduler's message; undefined if it fits. */
 export function unfitReason(
@@ -23,18 +23,43 @@ export function unfitReason(
   others: readonly KubernetesObject[],
 ): string | undefined {
   if (!hasCondition(node, "Ready")) return "node(s) were not ready";
-  if (node.spec?.["unschedulable"] === true) return "node(s) were unschedulable";
-  const taint = objectsIn(node.spec, "taints").find((one) => !isTolerated(pod, one));
-  if (taint !== undefined) return `node(s) had untolerated taint(s)`;
-  if (!matchesSelectors(pod, node)) return "node(s) didn't match Pod's node affinity/selector";
-  const { allocatable } = { allocatable: stringMapIn(node.status, "allocatable") };
+  const ineligible = ineligibleReason(pod, node);
+  if (ineligible !== undefined) return ineligible;
+  const ports = hostPortsOf(pod);
+  if (ports.length > 0 && others.flatMap(hostPortsOf).some((port) => ports.includes(port))) {
+    return "node(s) didn't have free ports for the requested pod ports";
+  }
+  const allocatable = stringMapIn(node.status, "allocatable");
   if (others.length >= Number(allocatable["pods"] ?? 0)) return "Too many pods";
-  for (const resource of RESOURCES) {
+  for (const resource of new Set(containersOf(pod).flatMap((one) => Object.keys(requestsOf(one))))) {
     const free =
       amount(allocatable[resource]) - others.reduce((sum, one) => sum + requestOf(one, resource), 0);
-    if (requestOf(pod, resource) > free) return `Insufficient ${resource}`;
+    if (requestOf(pod, resource) > Math.max(free, 0)) return `Insufficient ${resource}`;
   }
   return undefined;
+}
+
+/** As `unfitReason`, but only taints and selectors, which decide where a DaemonSet has pods. */
+export function ineligibleReason(pod: KubernetesObject, node: KubernetesObject): string | undefined {
+  if (node.spec?.["unschedulable"] === true && !isTolerated(pod, CORDON)) return "node(s) were unschedulable";
+  if (!objectsIn(node.spec, "taints").every((one) => isTolerated(pod, one)))
+    return "node(s) had untolerated taint(s)";
+  return matchesSelectors(pod, node) ? undefined : "node(s) didn't match Pod's node affinity/selector";
+}
+
+function containersOf({ spec }: KubernetesObject): JsonObject[] {
+  return [...objectsIn(spec, "initContainers"), ...objectsIn(spec, "containers")];
+}
+
+function requestsOf(container: JsonObject): Readonly<Record<string, string>> {
+  return stringMapIn(objectIn(container, "resources"), "requests");
+}
+
+function hostPortsOf(pod: KubernetesObject): string[] {
+  const ports = containersOf(pod).flatMap((container) => objectsIn(container, "ports"));
+  return ports
+    .filter((one) => one["hostPort"])
+    .map((one) => `${one["hostIP"]}:${one["hostPort"]}/${one["protocol"]}`);
 }
 
 function amount(text: string | undefined): number {
@@ -43,11 +68,16 @@ function amount(text: string | undefined): number {
   return Number(unscaled) / 10 ** scale;
 }
 
-function requestOf(pod: KubernetesObject, resource: string): number {
-  return objectsIn(pod.spec, "containers").reduce(
-    (sum, container) => sum + amount(stringMapIn(objectIn(container, "resources"), "requests")[resource]),
-    0,
-  );
+/** Sidecars add to all that starts after them; other init containers run one at a time. */
+function requestOf({ spec }: KubernetesObject, resource: string): number {
+  let [lasting, peak] = [0, 0];
+  for (const container of objectsIn(spec, "initContainers")) {
+    const request = amount(requestsOf(container)[resource]);
+    peak = Math.max(peak, lasting + request);
+    if (container["restartPolicy"] === "Always") lasting += request;
+  }
+  for (const container of objectsIn(spec, "containers")) lasting += amount(requestsOf(container)[resource]);
+  return Math.max(peak, lasting);
 }
 
 function isTolerated(pod: KubernetesObject, taint: JsonObject): boolean {

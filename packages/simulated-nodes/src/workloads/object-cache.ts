@@ -5,6 +5,7 @@
 import type { Log } from "@quorate/base";
 import { type ApiClient, ApiError, Reflector, STRATEGIC_PATCH } from "@quorate/client";
 import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
+import { EventWriter } from "../pods/event-writer.ts";
 
 /** Which resource: the path of its group version, and its plural. */
 export interface CachedResource {
@@ -12,8 +13,8 @@ export interface CachedResource {
   readonly resource: string;
 }
 
-/** Called with every object that was changed or deleted. */
-export type ChangeListener = (object: KubernetesObject) => void;
+/** Called with every object that was changed or deleted, and with its state before a change. */
+export type ChangeListener = (object: KubernetesObject, before?: KubernetesObject) => void;
 
 /** Changes are merged where both sides may write. */
 const MERGE_PATCH = "application/merge-patch+json";
@@ -28,60 +29,97 @@ export function keyOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace ?? ""}/${metadata.name}`;
 }
 
-/** Watches and caches all namespaces from construction until `stop`. */
+/** What all views of one cache share. */
+interface CacheState {
+  readonly of: CachedResource;
+  readonly objects: Map<string, KubernetesObject>;
+  readonly byOwner: Map<string, Set<string>>;
+  readonly listeners: ChangeListener[];
+  reflector?: Reflector;
+}
+
+/** The objects of one resource in all namespaces, and one controller's writes to them. */
 export class ObjectCache {
   readonly #api: ApiClient;
-  readonly #of: CachedResource;
-  readonly #followed: Reflector;
-  readonly #objects = new Map<string, KubernetesObject>();
-  readonly #byOwner = new Map<string, Set<string>>();
-  readonly #listeners: ChangeListener[] = [];
+  readonly #component: string;
+  readonly #state: CacheState;
 
-  constructor(api: ApiClient, of: CachedResource, log: Log) {
+  private constructor(api: ApiClient, component: string, state: CacheState) {
     this.#api = api;
-    this.#of = of;
-    this.#followed = new Reflector(
+    this.#component = component;
+    this.#state = state;
+  }
+
+  /** Watches until `stop`. */
+  static watch(api: ApiClient, of: CachedResource, log: Log): ObjectCache {
+    const cache = new ObjectCache(api, "", { of, objects: new Map(), byOwner: new Map(), listeners: [] });
+    cache.#state.reflector = new Reflector(
       { api, log, path: `${of.prefix}/${of.resource}` },
-      { seen: (object) => this.#learn(object), gone: (uid) => this.#forget(uid) },
+      { seen: (object) => cache.#learn(object), gone: (uid) => cache.#forget(uid) },
     );
+    return cache;
+  }
+
+  /** The same objects and listeners, with the client and the name of another controller. */
+  writingAs(api: ApiClient, component: string): ObjectCache {
+    return new ObjectCache(api, component, this.#state);
   }
 
   onChange(listener: ChangeListener): void {
-    this.#listeners.push(listener);
+    this.#state.listeners.push(listener);
   }
 
   /** Must not be changed. */
   all(): Iterable<KubernetesObject> {
-    return this.#objects.values();
+    return this.#state.objects.values();
   }
 
   find(key: string): KubernetesObject | undefined {
-    for (const object of this.#objects.values()) if (keyOf(object) === key) return object;
+    for (const object of this.#state.objects.values()) if (keyOf(object) === key) return object;
     return undefined;
   }
 
   findByUid(uid: string): KubernetesObject | undefined {
-    return this.#objects.get(uid);
+    return this.#state.objects.get(uid);
   }
 
   inNamespace(namespace: string | undefined): KubernetesObject[] {
-    return [...this.#objects.values()].filter(({ metadata }) => metadata.namespace === namespace);
+    return [...this.#state.objects.values()].filter(({ metadata }) => metadata.namespace === namespace);
   }
 
   /** Those that the object of this uid controls. */
   ownedBy(uid: string): KubernetesObject[] {
-    return [...(this.#byOwner.get(uid) ?? [])].map((one) => this.#objects.get(one)!);
+    return [...(this.#state.byOwner.get(uid) ?? [])].map((one) => this.#state.objects.get(one)!);
   }
 
   /** Records the result of a write made elsewhere, until the watch delivers it. */
   expect(object: KubernetesObject): void {
-    if (this.#objects.has(object.metadata.uid!)) this.#learn(object);
+    if (this.#state.objects.has(object.metadata.uid!)) this.#learn(object);
   }
 
+  /** If the server rejects a dependent, as for a quota, its controlling owner gets a FailedCreate event. */
   async create(object: KubernetesObject): Promise<KubernetesObject> {
-    const created = await this.#api.call("POST", this.#listPath(object), object);
-    this.#learn(created);
-    return created;
+    try {
+      const created = await this.#api.call("POST", this.#listPath(object), object);
+      this.#learn(created);
+      return created;
+    } catch (error) {
+      const { namespace, ownerReferences } = object.metadata;
+      const owner = ownerReferences?.find((one) => one.controller);
+      if (owner !== undefined && isRejection(error)) {
+        const { kind, apiVersion, name, uid } = owner;
+        const events = new EventWriter(this.#api, { component: this.#component }, kind, apiVersion);
+        const involved = { metadata: { namespace, name, uid } } as KubernetesObject;
+        events.writeOnce(involved, "FailedCreate", `Error creating: ${error.message}`);
+      }
+      throw error;
+    }
+  }
+
+  /** Sets annotations through the status subresource, which leaves the generation as it is. */
+  async annotate(object: KubernetesObject, annotations: Record<string, string>): Promise<void> {
+    const body = { metadata: { uid: object.metadata.uid, annotations } };
+    this.#learn(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, MERGE_PATCH));
   }
 
   /** A merge patch with a uid precondition. */
@@ -111,11 +149,11 @@ export class ObjectCache {
   }
 
   stop(): void {
-    this.#followed.stop();
+    this.#state.reflector?.stop();
   }
 
   #listPath({ metadata }: KubernetesObject): string {
-    const { prefix, resource } = this.#of;
+    const { prefix, resource } = this.#state.of;
     return metadata.namespace
       ? `${prefix}/namespaces/${metadata.namespace}/${resource}`
       : `${prefix}/${resource}`;
@@ -127,32 +165,32 @@ export class ObjectCache {
 
   #learn(object: KubernetesObject): void {
     const uid = object.metadata.uid!;
-    const known = this.#objects.get(uid);
+    const known = this.#state.objects.get(uid);
     if (known !== undefined && revisionOf(known) > revisionOf(object)) return;
-    this.#objects.set(uid, object);
+    this.#state.objects.set(uid, object);
     const owner = controllerUid(object);
     if (known !== undefined && controllerUid(known) !== owner) this.#disown(known);
     if (owner !== "") {
-      const owned = this.#byOwner.get(owner) ?? new Set();
+      const owned = this.#state.byOwner.get(owner) ?? new Set();
       owned.add(uid);
-      this.#byOwner.set(owner, owned);
+      this.#state.byOwner.set(owner, owned);
     }
-    for (const listener of this.#listeners) listener(object);
+    for (const listener of this.#state.listeners) listener(object, known);
   }
 
   #forget(uid: string): void {
-    const known = this.#objects.get(uid);
+    const known = this.#state.objects.get(uid);
     if (known === undefined) return;
-    this.#objects.delete(uid);
+    this.#state.objects.delete(uid);
     this.#disown(known);
-    for (const listener of this.#listeners) listener(known);
+    for (const listener of this.#state.listeners) listener(known);
   }
 
   #disown(object: KubernetesObject): void {
     const owner = controllerUid(object);
-    const owned = this.#byOwner.get(owner);
+    const owned = this.#state.byOwner.get(owner);
     owned?.delete(object.metadata.uid!);
-    if (owned?.size === 0) this.#byOwner.delete(owner);
+    if (owned?.size === 0) this.#state.byOwner.delete(owner);
   }
 }
 
@@ -165,4 +203,10 @@ export function hasCondition({ status }: KubernetesObject, type: string): boolea
   return objectsIn(status, "conditions").some(
     (one) => stringIn(one, "type") === type && stringIn(one, "status") === "True",
   );
+}
+
+/** Whether validation or admission rejected a write. Compat: a terminating namespace is not worth reporting. */
+export function isRejection(error: unknown): error is ApiError {
+  if (!(error instanceof ApiError) || error.message.includes("because it is being terminated")) return false;
+  return [400, 403, 422, 500].includes(error.code);
 }

@@ -9,6 +9,7 @@ import { formatTime, type KubernetesObject, listIn, numberIn, objectsIn, stringI
 import { EventWriter } from "../pods/event-writer.ts";
 import { unfitReason } from "./node-fit.ts";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
+import { affinityFilter } from "./pod-affinity.ts";
 import { isActive } from "./pods-of-template.ts";
 import { claimNamesOf, isBound } from "./volume-binder.ts";
 
@@ -17,6 +18,16 @@ const SCHEDULER_LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/lea
 const LOOK_MS = 5_000;
 /** The retry interval for unschedulable pods. */
 const RETRY_MS = 5_000;
+/** The same after other pods have changed. It has a queue key of its own, beside the timer of RETRY_MS. */
+const SOON_MS = 250;
+
+/** What the scheduler watches. */
+export interface SchedulerCaches {
+  readonly pods: ObjectCache;
+  readonly nodes: ObjectCache;
+  readonly claims: ObjectCache;
+  readonly namespaces: ObjectCache;
+}
 
 /** Runs from construction until `stop`. */
 export class PodScheduler {
@@ -24,16 +35,20 @@ export class PodScheduler {
   readonly #pods: ObjectCache;
   readonly #nodes: ObjectCache;
   readonly #claims: ObjectCache;
+  readonly #namespaces: ObjectCache;
+  /** Keys of the pods that fit nowhere at their last attempt. */
+  readonly #unschedulable = new Set<string>();
   readonly #events: EventWriter;
   readonly #queue: WorkQueue;
   #lookedMs = 0;
   #hasScheduler = false;
 
-  constructor(api: ApiClient, pods: ObjectCache, nodes: ObjectCache, claims: ObjectCache, log: Log) {
+  constructor(api: ApiClient, { pods, nodes, claims, namespaces }: SchedulerCaches, log: Log) {
     this.#api = api;
     this.#pods = pods;
     this.#nodes = nodes;
     this.#claims = claims;
+    this.#namespaces = namespaces;
     this.#events = new EventWriter(api, { component: SCHEDULER });
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
@@ -44,6 +59,8 @@ export class PodScheduler {
     });
     pods.onChange((pod) => {
       if (isWaiting(pod)) this.#queue.add(keyOf(pod));
+      // Another pod's arrival or end may make room, or satisfy an affinity.
+      else for (const key of this.#unschedulable) this.#queue.addAfter(`${key}/soon`, SOON_MS);
     });
     for (const cache of [nodes, claims])
       cache.onChange(() => {
@@ -56,6 +73,11 @@ export class PodScheduler {
   }
 
   async #bind(key: string): Promise<number | undefined> {
+    if (key.split("/").length > 2) {
+      this.#queue.add(key.slice(0, key.lastIndexOf("/")));
+      return undefined;
+    }
+    this.#unschedulable.delete(key);
     const pod = this.#pods.find(key);
     if (pod === undefined || !isWaiting(pod)) return undefined;
     if (await this.#isAside()) return LOOK_MS;
@@ -66,12 +88,16 @@ export class PodScheduler {
       const node = stringIn(other.spec, "nodeName");
       if (node !== "" && isActive(other)) onNodes.set(node, [...(onNodes.get(node) ?? []), other]);
     }
+    const placed = [...this.#nodes.all()].flatMap((node) =>
+      (onNodes.get(node.metadata.name!) ?? []).map((other) => ({ pod: other, node })),
+    );
+    const affinityReason = affinityFilter(pod, placed, (name) => this.#namespaces.find(`/${name}`));
     const reasons: string[] = [];
     let best: { readonly name: string; readonly pods: number } | undefined;
     for (const node of this.#nodes.all()) {
       const name = node.metadata.name!;
       const others = onNodes.get(name) ?? [];
-      const unfit = unfitReason(pod, node, others);
+      const unfit = unfitReason(pod, node, others) ?? affinityReason(node);
       if (unfit !== undefined) reasons.push(unfit);
       else if (best === undefined || others.length < best.pods) best = { name, pods: others.length };
     }
@@ -106,6 +132,7 @@ export class PodScheduler {
 
   /** Reports once why the pod is unschedulable. */
   async #markUnschedulable(pod: KubernetesObject, why: string): Promise<number> {
+    this.#unschedulable.add(keyOf(pod));
     const message = `0/${[...this.#nodes.all()].length} nodes are available${why === "" ? "" : `: ${why}`}.`;
     const scheduled = objectsIn(pod.status, "conditions").find(
       (one) => stringIn(one, "type") === "PodScheduled",
@@ -139,7 +166,10 @@ export class PodScheduler {
 function summaryOf(reasons: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const one of reasons) counts.set(one, (counts.get(one) ?? 0) + 1);
-  return [...counts].map(([text, count]) => `${count} ${text}`).join(", ");
+  return [...counts]
+    .map(([text, count]) => `${count} ${text}`)
+    .sort()
+    .join(", ");
 }
 
 function isWaiting(pod: KubernetesObject): boolean {

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import {
   type JsonObject,
   type KubernetesObject,
+  numberIn,
   objectIn,
   objectJson,
   objectsIn,
@@ -62,11 +63,7 @@ export function isReady(pod: KubernetesObject): boolean {
 }
 
 /** The time until the pod has been ready for minReadySeconds, if known. */
-export function availableInMs(
-  pod: KubernetesObject,
-  minReadySeconds: number,
-  nowMs: number,
-): number | undefined {
+function availableInMs(pod: KubernetesObject, minReadySeconds: number, nowMs: number): number | undefined {
   if (!isReady(pod)) return undefined;
   if (minReadySeconds === 0) return 0;
   const ready = objectsIn(pod.status, "conditions").find((one) => stringIn(one, "type") === "Ready");
@@ -82,4 +79,19 @@ export function byDeletionOrder(pods: readonly KubernetesObject[]): KubernetesOb
   };
   const madeAt = ({ metadata }: KubernetesObject): number => Date.parse(metadata.creationTimestamp ?? "");
   return [...pods].sort((a, b) => rank(a) - rank(b) || madeAt(b) - madeAt(a));
+}
+
+/** How many pods are available, and the delay after which to count again if more will be. */
+export function availability(
+  pods: readonly KubernetesObject[],
+  { spec }: KubernetesObject,
+): { readonly available: number; readonly requeueMs: number | undefined } {
+  const waits = pods.flatMap(
+    (pod) => availableInMs(pod, numberIn(spec, "minReadySeconds"), Date.now()) ?? [],
+  );
+  const later = waits.filter((ms) => ms > 0);
+  return {
+    available: waits.length - later.length,
+    requeueMs: later.length > 0 ? Math.min(...later) + 1 : undefined,
+  };
 }

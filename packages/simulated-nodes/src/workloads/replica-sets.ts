@@ -1,18 +1,30 @@
-/** replicaset-controller: maintains the desired number of pods of a ReplicaSet. */
+/** Maintains the desired number of pods of a ReplicaSet or ReplicationController. */
 import type { Log } from "@quorate/base";
-import { hasField, type KubernetesObject, numberIn, objectIn, stringMapIn } from "@quorate/object";
-import type { ObjectCache } from "./object-cache.ts";
+import {
+  formatTime,
+  hasField,
+  type KubernetesObject,
+  numberIn,
+  objectIn,
+  stringMapIn,
+} from "@quorate/object";
+import { hasCondition, isRejection, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
-import { availableInMs, byDeletionOrder, isActive, isReady, podOf } from "./pods-of-template.ts";
+import { availability, byDeletionOrder, isActive, isReady, podOf } from "./pods-of-template.ts";
 
 /** Bound: pods that one reconcile creates or deletes. */
 const BURST = 100;
 
-/** The controller; it runs until it is stopped. */
-export function replicaSetController(sets: ObjectCache, pods: ObjectCache, log: Log): OwnerController {
+/** The controller of either kind; it runs until it is stopped. */
+export function replicaSetController(
+  kind: "ReplicaSet" | "ReplicationController",
+  sets: ObjectCache,
+  pods: ObjectCache,
+  log: Log,
+): OwnerController {
   return new OwnerController({
-    name: "replicaset-controller",
-    kind: "ReplicaSet",
+    name: `${kind.toLowerCase()}-controller`,
+    kind,
     log,
     owners: sets,
     owned: [pods],
@@ -29,11 +41,37 @@ async function sync(
   const wanted = hasField(set.spec, "replicas") ? numberIn(set.spec, "replicas") : 1;
   const template = objectIn(set.spec, "template");
   const missing = Math.min(wanted - active.length, BURST);
-  if (missing > 0)
-    await Promise.all(Array.from({ length: missing }, () => pods.create(podOf(set, template))));
+  const failure = await createPods(missing, () => pods.create(podOf(set, template)));
   const surplus = byDeletionOrder(active).slice(0, Math.min(Math.max(active.length - wanted, 0), BURST));
   await Promise.all(surplus.map((pod) => pods.delete(pod)));
-  return writeStatus(set, sets, pods);
+  await reportFailure(set, sets, failure);
+  const requeueMs = await writeStatus(set, sets, pods);
+  if (failure !== undefined) throw failure;
+  return requeueMs;
+}
+
+/** In batches that double, so that a template that is rejected costs one request. Returns the first error. */
+async function createPods(count: number, create: () => Promise<unknown>): Promise<unknown> {
+  for (let left = count, batch = 1; left > 0; left -= batch, batch *= 2) {
+    const results = await Promise.allSettled(Array.from({ length: Math.min(left, batch) }, create));
+    const failed = results.find((one) => one.status === "rejected");
+    if (failed !== undefined) return failed.reason;
+  }
+  return undefined;
+}
+
+/** Sets or removes the ReplicaFailure condition, the only one that these kinds have. */
+async function reportFailure(set: KubernetesObject, sets: ObjectCache, failure: unknown): Promise<void> {
+  const isReported = hasCondition(set, "ReplicaFailure");
+  if (failure === undefined && isReported) await sets.patchStatus(set, { conditions: null });
+  if (!isRejection(failure) || isReported) return;
+  const condition = {
+    type: "ReplicaFailure",
+    status: "True",
+    reason: "FailedCreate",
+    message: failure.message,
+  };
+  await sets.patchStatus(set, { conditions: [{ ...condition, lastTransitionTime: formatTime(Date.now()) }] });
 }
 
 async function writeStatus(
@@ -45,17 +83,15 @@ async function writeStatus(
   const labels = Object.entries(stringMapIn(objectIn(objectIn(set.spec, "template"), "metadata"), "labels"));
   const isLabelled = ({ metadata }: KubernetesObject) =>
     labels.every(([key, value]) => metadata.labels?.[key] === value);
-  const minReadySeconds = numberIn(set.spec, "minReadySeconds");
-  const waits = active.map((pod) => availableInMs(pod, minReadySeconds, Date.now()));
+  const { available, requeueMs } = availability(active, set);
   const status = {
     replicas: active.length,
     fullyLabeledReplicas: active.filter(isLabelled).length,
     readyReplicas: active.filter(isReady).length,
-    availableReplicas: waits.filter((ms) => ms === 0).length,
+    availableReplicas: available,
     observedGeneration: numberIn(set.metadata, "generation"),
   };
   const isUpToDate = Object.entries(status).every(([name, value]) => numberIn(set.status, name) === value);
   if (!isUpToDate) await sets.patchStatus(set, status);
-  const soon = waits.filter((ms) => ms !== undefined && ms > 0) as number[];
-  return soon.length === 0 ? undefined : Math.min(...soon) + 1;
+  return requeueMs;
 }

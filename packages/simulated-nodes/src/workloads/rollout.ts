@@ -14,7 +14,7 @@ export interface RolloutSet {
 export type RolloutStep = ReadonlyMap<string, number>;
 
 /** Resolves an int-or-percent value; percentages are of `of`. */
-function share(value: JsonValue | undefined, of: number, roundsUp: boolean): number {
+export function share(value: JsonValue | undefined, of: number, roundsUp: boolean): number {
   if (typeof value === "number") return value;
   const part = (Number.parseInt(String(value ?? "25%"), 10) * of) / 100;
   return roundsUp ? Math.ceil(part) : Math.floor(part);

@@ -15,31 +15,36 @@ import {
 } from "@quorate/object";
 import type { ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
-import { isActive, isReady, podOf, templateHash } from "./pods-of-template.ts";
+import { availability, isActive, isReady, podOf } from "./pods-of-template.ts";
+import { recordRevision, revisionNameOf, templateOf } from "./revision-history.ts";
 
 const HASH_LABEL = "controller-revision-hash";
 const NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 const INDEX_LABEL = "apps.kubernetes.io/pod-index";
 
+/** What the controller watches. */
+export interface StatefulSetCaches {
+  readonly sets: ObjectCache;
+  readonly pods: ObjectCache;
+  readonly claims: ObjectCache;
+  readonly revisions: ObjectCache;
+}
+
 /** The controller; it runs until it is stopped. */
-export function statefulSetController(
-  sets: ObjectCache,
-  pods: ObjectCache,
-  claims: ObjectCache,
-  log: Log,
-): OwnerController {
+export function statefulSetController(caches: StatefulSetCaches, log: Log): OwnerController {
   return new OwnerController({
     name: "statefulset-controller",
     kind: "StatefulSet",
     log,
-    owners: sets,
-    owned: [pods],
-    sync: (set) => sync(set, sets, pods, claims),
+    owners: caches.sets,
+    owned: [caches.pods],
+    sync: (set) => sync(set, caches),
   });
 }
 
-function revisionOf(set: KubernetesObject): string {
-  return `${set.metadata.name}-${templateHash(objectIn(set.spec, "template"))}`;
+function partitionOf({ spec }: KubernetesObject): number {
+  const partition = numberIn(objectIn(objectIn(spec, "updateStrategy"), "rollingUpdate"), "partition");
+  return numberIn(objectIn(spec, "ordinals"), "start") + partition;
 }
 
 /** The ordinal of a pod. */
@@ -50,15 +55,19 @@ function ordinalOf({ metadata }: KubernetesObject): number {
 async function makePod(
   set: KubernetesObject,
   ordinal: number,
-  pods: ObjectCache,
-  claims: ObjectCache,
+  { pods, claims, revisions }: StatefulSetCaches,
 ): Promise<void> {
   const { namespace } = set.metadata;
   const name = `${set.metadata.name}-${ordinal}`;
-  const template = objectIn(set.spec, "template");
+  // Pods below the partition stay at the current revision.
+  const held =
+    ordinal < partitionOf(set)
+      ? revisions.find(`${namespace}/${stringIn(set.status, "currentRevision")}`)
+      : undefined;
+  const template = held ? templateOf(held) : objectIn(set.spec, "template");
   const labels = {
     ...objectIn(objectIn(template, "metadata"), "labels"),
-    [HASH_LABEL]: revisionOf(set),
+    [HASH_LABEL]: held?.metadata.name ?? revisionNameOf(set),
     [NAME_LABEL]: name,
     [INDEX_LABEL]: String(ordinal),
   };
@@ -76,7 +85,10 @@ async function makePod(
     const metadata = {
       name: claimName,
       namespace,
-      ...(own && { labels: own }),
+      labels: {
+        ...(own as JsonObject | undefined),
+        ...objectIn(objectIn(set.spec, "selector"), "matchLabels"),
+      },
       ...(annotations && { annotations }),
     };
     const body = { kind: "PersistentVolumeClaim", apiVersion: "v1", metadata, spec: objectIn(claim, "spec") };
@@ -98,35 +110,36 @@ function unlessThere(error: unknown): void {
   if (!(error instanceof ApiError) || error.code !== 409) throw error;
 }
 
-async function sync(
-  set: KubernetesObject,
-  sets: ObjectCache,
-  pods: ObjectCache,
-  claims: ObjectCache,
-): Promise<number | undefined> {
+async function sync(set: KubernetesObject, caches: StatefulSetCaches): Promise<number | undefined> {
+  const { sets, pods, revisions } = caches;
   const { spec, metadata } = set;
   const wanted = hasField(spec, "replicas") ? numberIn(spec, "replicas") : 1;
   const first = numberIn(objectIn(spec, "ordinals"), "start");
   const isOrdered = stringIn(spec, "podManagementPolicy") !== "Parallel";
   const all = pods.ownedBy(metadata.uid!);
+  const inUse = [
+    stringIn(set.status, "currentRevision"),
+    ...all.map((pod) => stringIn(pod.metadata.labels, HASH_LABEL)),
+  ];
+  await recordRevision(set, revisions, "controller.kubernetes.io/hash", inUse);
   const byOrdinal = new Map(all.map((pod) => [ordinalOf(pod), pod]));
   let isSettled = true;
   for (let ordinal = first; ordinal < first + wanted && (isSettled || !isOrdered); ordinal++) {
     const pod = byOrdinal.get(ordinal);
     if (pod !== undefined && !isActive(pod) && pod.metadata.deletionTimestamp === undefined)
       await pods.delete(pod);
-    else if (pod === undefined) await makePod(set, ordinal, pods, claims);
-    isSettled &&= pod !== undefined && isReady(pod) && isActive(pod);
+    else if (pod === undefined) await makePod(set, ordinal, caches);
+    isSettled &&= pod !== undefined && isActive(pod) && availability([pod], set).available === 1;
   }
   const surplus = all.filter((pod) => ordinalOf(pod) < first || ordinalOf(pod) >= first + wanted);
   surplus.sort((a, b) => ordinalOf(b) - ordinalOf(a));
   const isGoing = surplus.some((pod) => pod.metadata.deletionTimestamp !== undefined);
-  if (isSettled && !(isOrdered && isGoing)) {
+  if (!isOrdered || (isSettled && !isGoing)) {
     for (const pod of isOrdered ? surplus.slice(0, 1) : surplus) await pods.delete(pod);
   }
-  const revision = revisionOf(set);
+  const revision = revisionNameOf(set);
   const strategy = objectIn(spec, "updateStrategy");
-  const partition = numberIn(objectIn(strategy, "rollingUpdate"), "partition");
+  const partition = partitionOf(set);
   const isOld = (pod: KubernetesObject): boolean => pod.metadata.labels?.[HASH_LABEL] !== revision;
   if (isSettled && surplus.length === 0 && stringIn(strategy, "type") !== "OnDelete") {
     const old = all.filter((pod) => isOld(pod) && ordinalOf(pod) >= partition);
@@ -135,14 +148,15 @@ async function sync(
   }
   const active = pods.ownedBy(metadata.uid!).filter(isActive);
   const updated = active.filter((pod) => !isOld(pod)).length;
+  const { available, requeueMs } = availability(active, set);
   const counts = {
     replicas: active.length,
     readyReplicas: active.filter(isReady).length,
-    availableReplicas: active.filter(isReady).length,
+    availableReplicas: available,
     updatedReplicas: updated,
     observedGeneration: numberIn(metadata, "generation"),
   };
-  const isComplete = updated === active.length && active.length === wanted;
+  const isComplete = updated === active.length && active.length === wanted && counts.readyReplicas === wanted;
   const current = isComplete ? revision : stringIn(set.status, "currentRevision") || revision;
   const currentReplicas = active.filter((pod) => pod.metadata.labels?.[HASH_LABEL] === current).length;
   const told = { ...counts, currentReplicas };
@@ -152,5 +166,5 @@ async function sync(
     stringIn(set.status, "currentRevision") === current;
   if (!isUpToDate)
     await sets.patchStatus(set, { ...told, currentRevision: current, updateRevision: revision });
-  return undefined;
+  return requeueMs;
 }

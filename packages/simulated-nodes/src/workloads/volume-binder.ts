@@ -170,9 +170,7 @@ export class VolumeBinder {
     const phase = uid === "" ? "Available" : "Released";
     if (stringIn(status, "phase") !== phase)
       await volumes.patchStatus(volume, { phase }, metadata.resourceVersion);
-    const isOurs = metadata.annotations?.[PROVISIONED_BY] === PROVISIONER;
-    const isDue = phase === "Released" && stringIn(spec, "persistentVolumeReclaimPolicy") === "Delete";
-    if (isOurs && isDue && metadata.deletionTimestamp === undefined) await volumes.delete(volume);
+    if (phase === "Released" && isDisposable(volume)) await volumes.delete(volume);
   }
 
   /** Safety: read from the API server, because a claim may be missing from a cache that lags. */
@@ -185,6 +183,40 @@ export class VolumeBinder {
       throw error;
     }
   }
+}
+
+/** Beside kube-controller-manager, which binds: only creates and deletes volumes, as a CSI provisioner does. */
+export function externalProvisioner(
+  claims: ObjectCache,
+  volumes: ObjectCache,
+  classes: ObjectCache,
+  log: Log,
+): { stop(): Promise<void> } {
+  const provision = async (claim: KubernetesObject): Promise<undefined> => {
+    const { metadata, spec } = claim;
+    const isRequested = metadata.annotations?.["volume.kubernetes.io/storage-provisioner"] === PROVISIONER;
+    if (!isRequested || stringIn(spec, "volumeName") !== "" || volumes.find(`/pvc-${metadata.uid}`)) return;
+    const storageClass = classes.find(`/${stringIn(spec, "storageClassName")}`);
+    if (storageClass === undefined) throw new Error("its StorageClass is not known yet");
+    await volumes.create(provisioned(claim, stringIn(storageClass, "reclaimPolicy")));
+  };
+  const reclaim = async (volume: KubernetesObject): Promise<undefined> => {
+    if (stringIn(volume.status, "phase") === "Released" && isDisposable(volume)) await volumes.delete(volume);
+  };
+  const shared = { name: "volume-provisioner", log, owned: [] };
+  const controllers = [
+    new OwnerController({ ...shared, kind: "PersistentVolumeClaim", owners: claims, sync: provision }),
+    new OwnerController({ ...shared, kind: "PersistentVolume", owners: volumes, sync: reclaim }),
+  ];
+  return { stop: async () => void (await Promise.all(controllers.map((one) => one.stop()))) };
+}
+
+/** Whether we provisioned the volume and are to delete it once it is released. */
+function isDisposable({ metadata, spec }: KubernetesObject): boolean {
+  const isOurs = metadata.annotations?.[PROVISIONED_BY] === PROVISIONER;
+  return (
+    isOurs && stringIn(spec, "persistentVolumeReclaimPolicy") === "Delete" && !metadata.deletionTimestamp
+  );
 }
 
 function referenceTo({ metadata: { namespace, name, uid } }: KubernetesObject) {
