@@ -41,6 +41,7 @@ import { DefaultIngressClass } from "./plugins/network/default-ingress-class.ts"
 import { DenyServiceExternalIPs } from "./plugins/network/deny-service-external-ips.ts";
 import { NodeRestriction } from "./plugins/node/node-restriction.ts";
 import { TaintNodesByCondition } from "./plugins/node/taint-nodes-by-condition.ts";
+import { NotSimulated } from "./plugins/not-simulated.ts";
 import { OwnerReferencesPermissionEnforcement } from "./plugins/owner-references-permission-enforcement.ts";
 import { PodSecurity } from "./plugins/pod-security/pod-security.ts";
 import {
@@ -192,5 +193,6 @@ function pluginFactories(
     ResourceQuota: () => new ResourceQuota(stores, clock, configured("ResourceQuota", readLimitedResources)),
     AlwaysDeny: () => new AlwaysDeny(),
     StoredOnly: () => new Idle("StoredOnly"),
+    NotSimulated: () => new NotSimulated(stores, clock),
   };
 }

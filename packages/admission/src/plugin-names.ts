@@ -48,6 +48,8 @@ export const ADMISSION_PLUGINS = {
   AlwaysDeny: false,
   // Not in kube-apiserver, and without effect. Compat: existing flags may still name it.
   StoredOnly: false,
+  // Not in kube-apiserver. `--nodes` enables it.
+  NotSimulated: false,
 } as const satisfies Record<string, boolean>;
 
 /** A plugin's name. builtin-admission.ts does not compile unless each has a factory. */

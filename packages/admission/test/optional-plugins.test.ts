@@ -1,5 +1,7 @@
+import { readFile } from "node:fs/promises";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { ExecutionContext } from "ava";
+import { NOT_SIMULATED } from "../src/plugins/not-simulated.ts";
 import type { AdmissionFixture } from "./support/admission-fixture.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
@@ -274,3 +276,12 @@ test(
     { allowsPrivileged: false },
   ),
 );
+
+test("docs/nodes.md lists exactly what NotSimulated warns about", async (t) => {
+  const page = await readFile(new URL("../../../docs/nodes.md", import.meta.url), "utf8");
+  const table = page.split("| object or field | what happens |\n|---|---|\n")[1]!.split("\n\n")[0]!;
+  t.deepEqual(
+    table.split("\n"),
+    NOT_SIMULATED.map(({ subject, effect }) => `| ${subject} | ${effect} |`),
+  );
+});

@@ -10,12 +10,14 @@ export async function startNodesOf(
   { dataDirectory, layout }: LocalCluster,
   count: number,
   runsCommands: boolean,
+  realControllers = false,
 ): Promise<LocalNodes> {
   const read = (name: string) => readFile(join(layout.certificateFolder, name), "utf8");
   const output = createWriteStream(join(dataDirectory, "logs", "nodes.log"), { flags: "a" });
   const nodes = await startLocalNodes({
     count,
     runsCommands,
+    realControllers,
     urls: layout.members.map(({ endpoint }) => endpoint),
     authority: { certificate: await read("ca.crt"), key: await read("ca.key") },
     folder: join(dataDirectory, "nodes"),

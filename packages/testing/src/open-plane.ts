@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Clock, SystemClock, seededRandom, systemRandom } from "@quorate/base";
+import { type Clock, CodedError, SystemClock, seededRandom, systemRandom } from "@quorate/base";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { renderKubeconfig } from "@quorate/cluster-pki/kubeconfig";
 import { type Leadership, selectControllers } from "@quorate/controllers";
@@ -133,10 +133,16 @@ function settingsOf(dependencies: PlaneDependencies): ServeApiOptions {
       throughKubelets: options.nodes !== undefined,
     },
     controllers: selectControllers(controllers),
-    admission: { disabled: options.disabledAdmission ?? [] },
+    admission: admissionOf(options),
     namespaceSettleMs: 0,
     servesPage: true,
   };
+}
+
+function admissionOf({ nodes, realControllers, disabledAdmission: disabled = [] }: ControlPlaneOptions) {
+  if (realControllers && !nodes) throw new CodedError("BAD_FLAGS", "real controllers need at least one node");
+  const warns = nodes && !realControllers && !disabled.includes("NotSimulated");
+  return { disabled, enabled: warns ? ["NotSimulated"] : [] };
 }
 
 /** Safety: the store and the watch caches are copied in one turn, so that they are at the same revision. */
@@ -173,11 +179,19 @@ function accessTo(url: string, keys: PlaneKeys, atStop: AtStop) {
 }
 
 async function startNodes({ options, keys }: PlaneDependencies, url: string, atStop: AtStop): Promise<void> {
-  const { nodes: count = 0, runCommands: runsCommands = false, log = () => {} } = options;
+  const { nodes: count = 0, runCommands: runsCommands = false, realControllers, log = () => {} } = options;
   const { startLocalNodes } = await import("@quorate/local-cluster/start-local-nodes");
   const folder = await mkdtemp(join(tmpdir(), "quorate-nodes-"));
   atStop(() => rm(folder, { recursive: true, force: true }));
   const { authority } = keys;
-  const nodes = await startLocalNodes({ urls: [url], authority, count, folder, log, runsCommands });
+  const nodes = await startLocalNodes({
+    urls: [url],
+    authority,
+    count,
+    folder,
+    log,
+    runsCommands,
+    realControllers,
+  });
   atStop(() => nodes.stop());
 }

@@ -46,6 +46,8 @@ export interface ControlPlaneOptions extends FaultOptions {
   readonly nodes?: number;
   /** With `nodes`: containers run the commands that their pods name, as processes of this machine. */
   readonly runCommands?: boolean;
+  /** With `nodes`: kube-controller-manager and kube-scheduler from the PATH replace the built-in ones. */
+  readonly realControllers?: boolean;
   /** CRDs, established before it is ready: files, folders, URLs, charts, objects. */
   readonly crds?: Manifest | readonly Manifest[];
   /** Initial objects, created in order. */

@@ -22,6 +22,8 @@ export interface LocalNodesOptions {
   readonly folder: string;
   /** Containers run the commands that their pods name, on this machine. */
   readonly runsCommands: boolean;
+  /** kube-controller-manager and kube-scheduler from the PATH run in place of the built-in controllers. */
+  readonly realControllers?: boolean;
   readonly log: Log;
 }
 
@@ -43,7 +45,7 @@ export function nodeCertificateRequest(name: string, hosts: readonly string[]): 
 
 /** Resolves once all of them are ready. */
 export async function startLocalNodes(options: LocalNodesOptions): Promise<LocalNodes> {
-  const { urls, authority, folder, runsCommands, log } = options;
+  const { urls, authority, folder, runsCommands, realControllers = false, log } = options;
   const [{ startNode, startWorkloads }, { issueCertificate }] = await Promise.all([
     import("@quorate/simulated-nodes"),
     import("@quorate/cluster-pki/ca"),
@@ -75,13 +77,21 @@ export async function startLocalNodes(options: LocalNodesOptions): Promise<Local
     hosts: [],
     usages: ["clientAuth"],
   });
-  const workloads = startWorkloads(accessOf(manager), log);
+  const workloads = startWorkloads(accessOf(manager), log, { realControllers });
   await workloads.ready;
-  return {
-    names,
-    stop: async () => {
-      await workloads.stop();
-      await Promise.all(nodes.map((node) => node.stop()));
-    },
+  let real: { stop(): Promise<void> } | undefined;
+  const stop = async () => {
+    await Promise.all([real?.stop(), workloads.stop()]);
+    await Promise.all(nodes.map((node) => node.stop()));
   };
+  if (realControllers) {
+    const { startRealControllers } = await import("./real-controllers.ts");
+    real = await startRealControllers({ access: accessOf(manager), nodes: names, folder, log }).catch(
+      async (error: unknown) => {
+        await stop();
+        throw error;
+      },
+    );
+  }
+  return { names, stop };
 }

@@ -1,5 +1,5 @@
 /** `quorate cluster`: a whole control plane on this machine, until Ctrl-C. */
-import { escapeControlCharacters, hasCode } from "@quorate/base";
+import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
 import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
 import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
@@ -28,6 +28,7 @@ interface ClusterFlags extends ServedApiFlags, BackupFlags {
   readonly replaceLost: boolean;
   readonly nodes?: number;
   readonly runCommands: boolean;
+  readonly realControllers: boolean;
 }
 
 function say(line: string): void {
@@ -79,6 +80,12 @@ async function runUntilAsked(
       sayTrouble,
     );
   }
+  if (flags.realControllers && !flags.nodes)
+    throw new CodedError("BAD_FLAGS", "--real-controllers needs --nodes");
+  const warnsOfGaps =
+    flags.nodes &&
+    !flags.realControllers &&
+    !serveArgs.some((one) => /NotSimulated|^--admission-control(=|$)/.test(one));
   say("Quorate: preparing the data directory and certificates");
   const { LocalCluster } = await import("@quorate/local-cluster/local-cluster");
   const cluster = await LocalCluster.prepare({
@@ -90,6 +97,7 @@ async function runUntilAsked(
       ...(flags.apiWorkers > 1 ? [`--api-workers=${flags.apiWorkers}`] : []),
       // Pods of simulated nodes are reachable only through their kubelets.
       ...(flags.nodes ? ["--proxy-through-kubelets", "--proxy-to-loopback-kubelets"] : []),
+      ...(warnsOfGaps ? ["--enable-admission-plugins=NotSimulated"] : []),
       ...serveArgs,
     ],
   });
@@ -103,7 +111,9 @@ async function runUntilAsked(
   try {
     await startWithProgress(cluster, givenUp.signal);
     if (!givenUp.signal.aborted) {
-      const nodes = flags.nodes ? await startNodesOf(cluster, flags.nodes, flags.runCommands) : undefined;
+      const nodes = flags.nodes
+        ? await startNodesOf(cluster, flags.nodes, flags.runCommands, flags.realControllers)
+        : undefined;
       stopNodes = nodes?.stop;
       const hasPage = !serveArgs.includes("--ui=false") && cluster.members[0]?.state === "ready";
       const link = hasPage ? await linkForTerminal(cluster.layout.kubeconfigFile) : undefined;
@@ -158,6 +168,11 @@ export function clusterCommand(): Command {
       integer(1, NODES_MAX),
     )
     .option("--run-commands", "with --nodes: run the containers' commands as local processes", false)
+    .option(
+      "--real-controllers",
+      "with --nodes: run kube-controller-manager and kube-scheduler from the PATH",
+      false,
+    )
     .option("--no-restart", "do not restart members that crash")
     .option("--replace-lost", "replace members that have lost their data", false)
     .argument("[flags...]", "after --: flags of quorate serve, for every member");

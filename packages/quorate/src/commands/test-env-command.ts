@@ -22,6 +22,7 @@ interface TestEnvFlags extends ServedApiFlags {
   readonly webhookPort: number;
   readonly controllers?: string[] | false;
   readonly nodes: number;
+  readonly realControllers: boolean;
   readonly seed: number;
   readonly trace?: string;
   readonly replay?: string;
@@ -133,6 +134,11 @@ export function testEnvCommand(): Command {
     .option("--crds <files>", "CRDs to install: files, folders, charts or URLs", list, [])
     .option("--objects <files>", "objects to create first: files, folders, charts or URLs", list, [])
     .option("--nodes <number>", "number of simulated nodes", integer(0, 100), 0)
+    .option(
+      "--real-controllers",
+      "with --nodes: run kube-controller-manager and kube-scheduler from the PATH",
+      false,
+    )
     .option("--controllers <names>", "as in quorate serve, also for envtest's servers (default: all)", list)
     .option(
       "--no-controllers",

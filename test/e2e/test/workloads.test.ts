@@ -1,0 +1,100 @@
+import { request } from "node:https";
+import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import test, { type ExecutionContext } from "ava";
+import { type ControlPlane, startControlPlane } from "quorate";
+import { findProgram } from "./support/find-program.ts";
+import { SCENARIOS, type Stage } from "./support/workload-scenarios.ts";
+
+const WAIT_MS = 60_000;
+const GROUPS = {
+  "apps/v1": ["deployments", "replicasets", "statefulsets", "daemonsets", "controllerrevisions"],
+  "batch/v1": ["jobs"],
+  "policy/v1": ["poddisruptionbudgets"],
+  "autoscaling/v2": ["horizontalpodautoscalers"],
+};
+const hasReal =
+  process.env["TEST_ALL"] && findProgram("kube-controller-manager") && findProgram("kube-scheduler");
+const planes = new Map<string, ControlPlane>();
+const kinds = ["built-in", ...(hasReal ? ["real"] : [])];
+
+test.before(async () => {
+  for (const kind of kinds)
+    planes.set(kind, await startControlPlane({ nodes: 2, realControllers: kind === "real" }));
+});
+
+test.after.always(() => Promise.all([...planes.values()].map((plane) => plane.stop())).then(() => {}));
+
+async function stageOf(t: ExecutionContext, plane: ControlPlane, namespace: string): Promise<Stage> {
+  const call = (method: string, path: string, body?: object, type?: string) => {
+    const group = Object.entries(GROUPS).find(([, resources]) =>
+      resources.includes(path.split("/")[0]!),
+    )?.[0];
+    return plane.client.request(
+      method,
+      `${group ? `/apis/${group}` : "/api/v1"}/namespaces/${namespace}/${path}`,
+      body,
+      type,
+    );
+  };
+  const stage: Stage = {
+    create: (resource, name, fields, metadata) =>
+      call("POST", resource, { metadata: { name, ...metadata }, ...fields }),
+    get: (path) => call("GET", path),
+    list: async (resource) => ((await call("GET", resource)) as { items: object[] }).items,
+    patch: async (path, change) =>
+      void (await call("PATCH", path, change, "application/strategic-merge-patch+json")),
+    delete: async (path) => void (await call("DELETE", path)),
+    expect: async (read, outcome) => {
+      for (const endMs = Date.now() + WAIT_MS; ; await delay(150)) {
+        const found = await read().catch(String);
+        if (isDeepStrictEqual(found, outcome) || Date.now() > endMs) return void t.deepEqual(found, outcome);
+      }
+    },
+  };
+  await plane.client.request("POST", "/api/v1/namespaces", { metadata: { name: namespace } });
+  await stage.expect(async () => (await stage.list("serviceaccounts")).length, 1);
+  return stage;
+}
+
+for (const kind of kinds) {
+  for (const [at, [title, scenario]] of Object.entries(SCENARIOS).entries()) {
+    test(`${kind} controllers: ${title}`, async (t) =>
+      scenario(await stageOf(t, planes.get(kind)!, `s${at}`)));
+  }
+}
+
+test("each built-in controller writes under its own name", async (t) => {
+  const s = await stageOf(t, planes.get("built-in")!, "names");
+  const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "c" }] } };
+  await s.create("deployments", "a", { spec: { selector: { matchLabels: { a: "b" } }, template } });
+  const managers = (resource: string) => async () =>
+    (await s.list(resource))[0].metadata.managedFields.map((one: { manager: string }) => one.manager).sort();
+  await s.expect(managers("pods"), ["kubelet", "replicaset-controller"]);
+  await s.expect(managers("replicasets"), ["deployment-controller", "replicaset-controller"]);
+});
+
+test("what is not simulated gets a Warning, but not beside real controllers or without nodes", async (t) => {
+  const warningOf = ({ url, authority, admin }: ControlPlane) =>
+    new Promise((resolve, reject) => {
+      const options = {
+        method: "POST",
+        ca: authority,
+        cert: admin.certificate,
+        key: admin.key,
+        agent: false,
+      };
+      request(`${url}/apis/networking.k8s.io/v1/namespaces/default/networkpolicies`, options, (response) =>
+        resolve([response.resume().statusCode, response.headers.warning]),
+      )
+        .setHeader("content-type", "application/json")
+        .on("error", reject)
+        .end(JSON.stringify({ metadata: { name: "a" }, spec: { podSelector: {} } }));
+    });
+  planes.set("plain", await startControlPlane());
+  for (const [kind, plane] of planes) {
+    const warning =
+      kind === "built-in" ? '299 - "not simulated: NetworkPolicy: it is not enforced"' : undefined;
+    t.deepEqual(await warningOf(plane), [201, warning]);
+  }
+});
