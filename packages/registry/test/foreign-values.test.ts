@@ -156,8 +156,9 @@ function field(number: number, ...parts: (string | Buffer)[] | [number]): Buffer
 
 /** Stores an object in an old version, as JSON and as protobuf, and gives what both are served as. */
 async function servedFrom(t: ExecutionContext, name: string, json: object, ...fields: Buffer[]) {
-  const [apiVersion, kind] = name.split(" ") as [string, string];
-  const [group, version] = apiVersion.split("/") as [string, string];
+  const [apiVersion, kind, movedTo] = name.split(" ") as [string, string, string?];
+  const [oldGroup, version] = apiVersion.split("/") as [string, string];
+  const group = movedTo ?? oldGroup;
   const { resource, keyPrefix, namespaced } = schema.findResourceOfKind(group, "v1", kind)!;
   const metadata = { name: "a", namespace: namespaced ? "n" : "" };
   const message = Buffer.concat([field(1, field(1, "a"), field(3, metadata.namespace)), ...fields]);
@@ -165,7 +166,8 @@ async function servedFrom(t: ExecutionContext, name: string, json: object, ...fi
   const text = Buffer.from(JSON.stringify({ kind, apiVersion, metadata, ...json }));
   const read = await served(t, key, text, group, resource);
   t.is(read.apiVersion, `${group}/v1`);
-  t.deepEqual(await served(t, key, wrapProtobuf({ group, version, kind }, message), group, resource), read);
+  const protobuf = wrapProtobuf({ group: oldGroup, version, kind }, message);
+  t.deepEqual(await served(t, key, protobuf, group, resource), read);
   return read;
 }
 
@@ -183,11 +185,64 @@ test("an old version with the fields of v1 is read as v1", async (t) => {
 });
 
 test("an old version whose fields are not known is an error", async (t) => {
-  const gvk = { group: "rbac.authorization.k8s.io", version: "v1alpha1", kind: "ClusterRole" };
+  const gvk = { group: "rbac.authorization.k8s.io", version: "v1alpha9", kind: "ClusterRole" };
   const value = wrapProtobuf(gvk, field(1, field(1, "a")));
   await t.throwsAsync(served(t, "/registry/clusterroles/a", value, gvk.group, "clusterroles"), {
-    message: /no kind "ClusterRole" is registered for version "rbac.authorization.k8s.io\/v1alpha1"/,
+    message: /no kind "ClusterRole" is registered for version "rbac.authorization.k8s.io\/v1alpha9"/,
   });
+});
+
+test("workloads of apps/v1beta1 and extensions keep their removed fields and their defaults", async (t) => {
+  const labels = { app: "a" };
+  const template = { metadata: { labels } };
+  const labelled = field(1, field(11, field(1, "app"), field(2, "a")));
+  for (const [name, revisionHistoryLimit, maxSurge] of [
+    ["apps/v1beta1 Deployment", 2, "25%"],
+    ["extensions/v1beta1 Deployment apps", 2 ** 31 - 1, 1],
+  ] as const) {
+    const json = { spec: { template, rollbackTo: { revision: 3 } } };
+    t.like(await servedFrom(t, name, json, field(2, field(3, labelled), field(8, field(1, 3)))), {
+      metadata: { labels, annotations: { "deprecated.deployment.rollback.to": "3" } },
+      spec: {
+        selector: { matchLabels: labels },
+        revisionHistoryLimit,
+        strategy: { rollingUpdate: { maxSurge } },
+      },
+    });
+  }
+  const json = { spec: { templateGeneration: 4 } };
+  t.like(await servedFrom(t, "extensions/v1beta1 DaemonSet apps", json, field(2, field(5, 4))), {
+    metadata: { annotations: { "deprecated.daemonset.template.generation": "4" } },
+    spec: { updateStrategy: { type: "OnDelete" }, templateGeneration: undefined },
+  });
+  t.like((await servedFrom(t, "apps/v1beta1 StatefulSet", {})).spec, {
+    updateStrategy: { type: "OnDelete" },
+  });
+  t.like((await servedFrom(t, "apps/v1beta2 StatefulSet", {})).spec, {
+    updateStrategy: { type: "RollingUpdate" },
+  });
+});
+
+test("v1alpha1 of RBAC and RuntimeClass is read by its own protobuf numbers", async (t) => {
+  const group = "rbac.authorization.k8s.io";
+  const rules = [{ verbs: ["get"], apiGroups: ["apps"], resources: ["deployments"] }];
+  const rule = field(2, field(1, "get"), field(3, "apps"), field(4, "deployments"));
+  t.like(await servedFrom(t, `${group}/v1alpha1 Role`, { rules }, rule), { rules });
+  const { subjects } = await servedFrom(
+    t,
+    `${group}/v1alpha1 RoleBinding`,
+    { subjects: [{ kind: "User", apiVersion: "v1", name: "*" }] },
+    field(2, field(1, "User"), field(2, "v1"), field(3, "*")),
+  );
+  t.deepEqual(subjects, [{ kind: "Group", apiGroup: group, name: "system:authenticated" }]);
+  const json = { spec: { runtimeHandler: "kata" } };
+  const runtimeClass = await servedFrom(
+    t,
+    "node.k8s.io/v1alpha1 RuntimeClass",
+    json,
+    field(2, field(1, "kata")),
+  );
+  t.like(runtimeClass, { handler: "kata", spec: undefined, overhead: undefined });
 });
 
 test("a v1beta1 Ingress keeps its backends", async (t) => {
