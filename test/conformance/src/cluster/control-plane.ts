@@ -1,0 +1,95 @@
+/** Three members: of Quorate, or of kube-apiserver and etcd. Both get the same flags, close to kubeadm's. */
+import type { ServerChild } from "@quorate/bench/child";
+import { type CommandLine, waitFor } from "../rig/command.ts";
+import type { Programs } from "../rig/go-programs.ts";
+import type { Machine } from "../rig/machine.ts";
+import { MEMBERS, SERVICE_CIDR } from "./addresses.ts";
+import { isApiServerReady, pkiFile } from "./credentials.ts";
+
+/** Which API server and store run. */
+export type Server = "quorate" | "kube-apiserver";
+
+/** How to start the members. */
+export interface ControlPlaneOptions {
+  readonly server: Server;
+  readonly quorate: CommandLine;
+  readonly programs: Programs;
+}
+
+/** A member of the control plane. */
+export interface Member {
+  readonly name: string;
+  /** Sends SIGKILL to its processes. */
+  kill(): Promise<void>;
+  /** Starts it on its data, and waits until it is ready. */
+  start(): Promise<void>;
+}
+
+function apiServerFlags({ name, address }: Machine): string[] {
+  return [
+    `--advertise-address=${address}`,
+    "--allow-privileged=true",
+    "--authorization-mode=Node,RBAC",
+    "--enable-admission-plugins=NodeRestriction",
+    `--service-cluster-ip-range=${SERVICE_CIDR}`,
+    `--client-ca-file=${pkiFile("ca.crt")}`,
+    `--tls-cert-file=${pkiFile(`${name}-apiserver.crt`)}`,
+    `--tls-private-key-file=${pkiFile(`${name}-apiserver.key`)}`,
+    `--kubelet-client-certificate=${pkiFile("kube-apiserver-kubelet-client.crt")}`,
+    `--kubelet-client-key=${pkiFile("kube-apiserver-kubelet-client.key")}`,
+    "--kubelet-preferred-address-types=InternalIP,ExternalIP,Hostname",
+    `--proxy-client-cert-file=${pkiFile("front-proxy-client.crt")}`,
+    `--proxy-client-key-file=${pkiFile("front-proxy-client.key")}`,
+    `--requestheader-client-ca-file=${pkiFile("front-proxy-ca.crt")}`,
+    "--requestheader-allowed-names=front-proxy-client",
+    "--requestheader-extra-headers-prefix=X-Remote-Extra-",
+    "--requestheader-group-headers=X-Remote-Group",
+    "--requestheader-username-headers=X-Remote-User",
+    "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
+    `--service-account-key-file=${pkiFile("service-account.pub")}`,
+    `--service-account-signing-key-file=${pkiFile("service-account.key")}`,
+  ];
+}
+
+function storeFlags({ name, address }: Machine): string[] {
+  const cluster = MEMBERS.map((member) => `${member.name}=https://${member.address}:2380`);
+  return [
+    `--name=${name}`,
+    "--data-dir=/var/lib/store",
+    `--initial-cluster=${cluster.join()}`,
+    `--listen-peer-urls=https://${address}:2380`,
+    `--initial-advertise-peer-urls=https://${address}:2380`,
+    `--peer-cert-file=${pkiFile(`${name}-peer.crt`)}`,
+    `--peer-key-file=${pkiFile(`${name}-peer.key`)}`,
+    `--peer-trusted-ca-file=${pkiFile("peer-ca.crt")}`,
+  ];
+}
+
+async function commandsOf(machine: Machine, options: ControlPlaneOptions): Promise<[string, CommandLine][]> {
+  if (options.server === "quorate")
+    return [["quorate", [...options.quorate, "serve", ...apiServerFlags(machine), ...storeFlags(machine)]]];
+  const [etcd, apiServer] = [await options.programs("etcd"), await options.programs("kube-apiserver")];
+  const url = "http://127.0.0.1:2379";
+  return [
+    ["etcd", [etcd, ...storeFlags(machine), `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]],
+    ["kube-apiserver", [apiServer, ...apiServerFlags(machine), `--etcd-servers=${url}`]],
+  ];
+}
+
+/** Starts a member on a machine. It gets ready only together with the others. */
+export async function startMember(machine: Machine, options: ControlPlaneOptions): Promise<Member> {
+  const commands = await commandsOf(machine, options);
+  let daemons: ServerChild[] = [];
+  const member: Member = {
+    name: machine.name,
+    async kill() {
+      await Promise.all(daemons.map((daemon) => machine.kill(daemon)));
+    },
+    async start() {
+      daemons = commands.map(([name, command]) => machine.startDaemon(name, command));
+      await waitFor(`${machine.name} to be ready`, () => isApiServerReady(machine.address));
+    },
+  };
+  await member.start();
+  return member;
+}
