@@ -12,9 +12,24 @@ import type { Bucket, BucketObject, Chunks } from "./bucket.ts";
 
 /** The folder, beside the objects of each top folder, in which they are written. */
 const UNFINISHED = "unfinished";
+const WRITE_BYTES = 2 ** 20;
 
 function isAbsent(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === "ENOENT";
+}
+
+/** Joins small chunks, since each write costs a turn of the thread pool. */
+async function* joined(chunks: Chunks): AsyncGenerator<Uint8Array> {
+  let held: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    held.push(chunk);
+    bytes += chunk.length;
+    if (bytes < WRITE_BYTES) continue;
+    yield Buffer.concat(held);
+    [held, bytes] = [[], 0];
+  }
+  yield Buffer.concat(held);
 }
 
 /** Files are readable by their owner only. */
@@ -32,17 +47,16 @@ export class FolderBucket implements Bucket {
     const unfinished = `${name.split("/")[0]}/${UNFINISHED}`;
     const part = join(this.url, unfinished, randomBytes(8).toString("hex"));
     try {
-      await this.#makeBelowRoot(dirname(name));
-      await this.#makeBelowRoot(unfinished);
-      const file = await open(part, "wx", 0o600);
+      const file = await this.#inFolder(unfinished, () => open(part, "wx", 0o600));
       try {
-        await writeFile(file, chunks);
+        await writeFile(file, joined(chunks));
         await file.sync();
       } finally {
         await file.close();
       }
-      await rename(part, path);
+      await this.#inFolder(dirname(name), () => rename(part, path));
       await syncFolder(dirname(path));
+      this.#mayCreate = false;
     } catch (error) {
       await rm(part, { force: true }).catch(() => {});
       throw this.#failure(error);
@@ -94,6 +108,17 @@ export class FolderBucket implements Bucket {
       throw new CodedError("BACKUP_UNAVAILABLE", message);
     }
     this.#mayCreate = false;
+  }
+
+  /** Runs `use`, and again after creating the folder if it is absent. */
+  async #inFolder<Result>(folder: string, use: () => Promise<Result>): Promise<Result> {
+    try {
+      return await use();
+    } catch (error) {
+      if (!isAbsent(error)) throw error;
+      await this.#makeBelowRoot(folder);
+      return use();
+    }
   }
 
   /** Level by level, since a recursive `mkdir` would recreate a root that has just disappeared. */

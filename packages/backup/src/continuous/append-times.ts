@@ -7,13 +7,13 @@
  * A mark is four float64: first index, last index, term, microseconds. Index and term identify an entry, so
  * the mark of an entry that was overwritten matches nothing. Bound: one mark per append of the retained log.
  */
-import { appendFile, readFile, rename, writeFile } from "node:fs/promises";
+import { type FileHandle, open, readFile, rename, writeFile } from "node:fs/promises";
 import type { LogEntry } from "./segment-codec.ts";
 
 const FIELDS = 4;
 const MARK_BYTES = FIELDS * 8;
 /** What a crash can lose of the times. */
-const SAVE_MS = 50;
+const SAVE_MS = 100;
 /** Marks are dropped, and the file rewritten, once this many and half of all are obsolete. */
 const OBSOLETE_MARKS_MIN = 20_000;
 
@@ -29,6 +29,7 @@ export class AppendTimes {
   #unsaved: number[] = [];
   #mustRewrite = true;
   #saving: Promise<void> = Promise.resolve();
+  #file: FileHandle | undefined;
   #timer: NodeJS.Timeout | undefined;
   #clockOffset = performance.timeOrigin;
 
@@ -61,7 +62,7 @@ export class AppendTimes {
       this.#unsaved.push(first, index, term, micros);
       first = index + 1;
     }
-    this.#timer ??= setTimeout(() => void this.save(), SAVE_MS).unref();
+    this.#timer ??= setTimeout(() => void this.#save(), SAVE_MS).unref();
   }
 
   /** Microseconds for each of `terms.length` entries from `first` on; 0 where this member has no time. */
@@ -82,8 +83,19 @@ export class AppendTimes {
     this.#mustRewrite = true;
   }
 
+  /** Saves what is left. */
+  async close(): Promise<void> {
+    await this.#save();
+    await this.#closeFile();
+  }
+
+  async #closeFile(): Promise<void> {
+    await this.#file?.close().catch(() => {});
+    this.#file = undefined;
+  }
+
   /** Writes the new marks. Never rejects: after a failure the next call rewrites the file. */
-  save(): Promise<void> {
+  #save(): Promise<void> {
     this.#saving = this.#saving.then(async () => {
       const [isRewrite, unsaved] = [this.#mustRewrite, this.#unsaved];
       clearTimeout(this.#timer);
@@ -92,9 +104,13 @@ export class AppendTimes {
       this.#mustRewrite = false;
       try {
         if (isRewrite) {
+          await this.#closeFile();
           await writeFile(`${this.#path}.tmp`, bytesOf(this.#marks), { mode: 0o600 });
           await rename(`${this.#path}.tmp`, this.#path);
-        } else if (unsaved.length > 0) await appendFile(this.#path, bytesOf(unsaved));
+        } else if (unsaved.length > 0) {
+          this.#file ??= await open(this.#path, "a");
+          await this.#file.appendFile(bytesOf(unsaved));
+        }
       } catch {
         this.#mustRewrite = true;
       }

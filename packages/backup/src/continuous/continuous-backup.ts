@@ -31,7 +31,8 @@ export interface BackupMember {
 
 const UPLOAD_MS = 1_000;
 /** How often a member looks whether it has become the leader. */
-const ROLE_MS = 100;
+const ROLE_MS = 250;
+const TAKE_OVER_MS = 1_000;
 const FOLLOWER_READ_MS = 10_000;
 const MAINTAIN_MS = 10_000;
 /** A backup that lags more is reported as a problem. */
@@ -56,6 +57,7 @@ export class ContinuousBackup implements LogBackup {
   /** The term in which this member, as the leader, has read the head; 0 if it must read it again. */
   #syncedTerm = 0;
   #headReadAt = 0;
+  #followedAt = 0;
   #uploading: Promise<void> = Promise.resolve();
   #failures = 0;
   readonly #problems = new Map<"upload" | "maintain", string>();
@@ -103,7 +105,7 @@ export class ContinuousBackup implements LogBackup {
 
   /** Saves the append times; after the replica has stopped. */
   close(): Promise<void> {
-    return this.#times.save();
+    return this.#times.close();
   }
 
   appended(entries: readonly LogEntry[]): void {
@@ -123,8 +125,9 @@ export class ContinuousBackup implements LogBackup {
 
   status(): BackupStatus {
     const head = this.#writer?.head;
-    // A follower knows only how old the head was when it read it.
-    const now = this.#isLeader || this.#problems.has("upload") ? Date.now() : this.#headReadAt;
+    // A follower, and a leader that has just been one, know only how old the head was when they read it.
+    const hasLed = this.#isLeader && Date.now() - this.#followedAt > TAKE_OVER_MS;
+    const now = hasLed || this.#problems.has("upload") ? Date.now() : this.#headReadAt;
     const lagMs = Math.max(0, now - (head?.until ?? this.#openedAt));
     const late = this.#isLeader
       ? `${head ? "uploads are" : "the first snapshot is"} slow or the bucket does not respond`
@@ -167,6 +170,7 @@ export class ContinuousBackup implements LogBackup {
         await this.#pause(hasBacklog ? 1 : Math.max(1, begun + intervalMs - performance.now()));
         continue;
       }
+      this.#followedAt = Date.now();
       const writer = this.#currentWriter();
       if (begun - readAt >= (writer?.head && this.#problems.size === 0 ? FOLLOWER_READ_MS : intervalMs)) {
         readAt = begun;
@@ -176,7 +180,7 @@ export class ContinuousBackup implements LogBackup {
           this.#headReadAt = Date.now();
         });
       }
-      await this.#pause(ROLE_MS);
+      await this.#pause(Math.min(ROLE_MS, intervalMs));
     }
   }
 

@@ -33,7 +33,9 @@ export interface MomentOptions extends Moment {
 }
 
 function bumpFor(revision: number, timelines: readonly Timeline[], given: number | undefined): number {
-  const seen = timelines.map(({ head, snapshots }) => head?.clusterRevision ?? snapshots.at(-1)!.revision);
+  const seen = timelines.map(({ head, revisionMax, snapshots }) =>
+    head ? revisionMax : snapshots.at(-1)!.revision,
+  );
   const behind = Math.max(revision, ...seen) - revision;
   if (given !== undefined && given <= behind) {
     const why = `would let revisions go back, since the backup has seen ${revision + behind}`;

@@ -33,6 +33,7 @@ export interface WriterDependencies extends TimeSources {
 const FRAME_BYTES = 512 * 1024;
 const SEGMENT_BYTES = 7 * 2 ** 20;
 const SEGMENT_ENTRIES = 50_000;
+const SNAPSHOT_BACKOFF_MS_MAX = 30_000;
 const HEAD_SNAPSHOTS_MAX = 100;
 /** An unfinished upload that is this old belongs to no running member. */
 const ABANDONED_MS = 6 * 3_600_000;
@@ -54,6 +55,8 @@ export class TimelineWriter {
   #baseIndex: number | undefined;
   /** The bucket has lost all snapshots, so its segments are of no use. */
   #lacksSnapshot = false;
+  /** A snapshot reads the whole state, so a full bucket must not cause one after the other. */
+  #failed: { readonly error: unknown; readonly retryAt: number } | undefined;
 
   constructor(timeline: string, dependencies: WriterDependencies) {
     this.timeline = timeline;
@@ -138,6 +141,7 @@ export class TimelineWriter {
       this.#lacksSnapshot = true;
       return;
     }
+    this.#noteSnapshots(snapshots.map(({ name }) => name));
     // First, since a full bucket may take the snapshot only afterwards.
     await this.#deleteExpired(snapshots);
     const isLost = (this.snapshotTime ?? 0) > newest.time;
@@ -182,6 +186,8 @@ export class TimelineWriter {
 
   /** `after` gets the snapshot's index as soon as that is known, and returns `SnapshotInfo.after`. */
   #uploadSnapshot(after: (index: number) => number): Promise<{ index: number; revision: number }> {
+    const begun = performance.now();
+    if (this.#failed && begun < this.#failed.retryAt) return Promise.reject(this.#failed.error);
     return this.#with.replica.withWrittenState(async ({ store }) => {
       const { appliedIndex: index, revision } = store;
       const name = snapshotName(this.timeline, {
@@ -193,12 +199,20 @@ export class TimelineWriter {
       const history = store.freeze();
       try {
         await writeObject(this.#with.repository, name, encodeState(history), { deflate: true });
+      } catch (error) {
+        const now = performance.now();
+        this.#failed = { error, retryAt: now + Math.min(SNAPSHOT_BACKOFF_MS_MAX, 4 * (now - begun)) };
+        throw error;
       } finally {
         history.release();
       }
-      this.#snapshots = [...this.#snapshots, name].sort().slice(-HEAD_SNAPSHOTS_MAX);
+      this.#noteSnapshots([name]);
       return { index, revision };
     });
+  }
+
+  #noteSnapshots(names: readonly string[]): void {
+    this.#snapshots = [...new Set([...this.#snapshots, ...names])].sort().slice(-HEAD_SNAPSHOTS_MAX);
   }
 
   async #writeHead(position: Pick<Head, "index" | "entryHash" | "until" | "revision">): Promise<void> {

@@ -25,6 +25,8 @@ export interface Timeline {
   /** The first moment that can be restored, and the last. */
   readonly since: number;
   readonly until: number;
+  /** No revision in it is higher. */
+  readonly revisionMax: number;
   /** A head or snapshots that should be there and are not. */
   readonly problems: readonly string[];
 }
@@ -78,8 +80,21 @@ async function readTimeline(bucket: Bucket, name: string): Promise<Timeline | un
   const since = Math.min(snapshots[0]?.time ?? Infinity, parseSnapshotName(lost[0] ?? "")?.time ?? Infinity);
   let until = head?.until ?? 0;
   // A member may have died between a segment and the head.
-  for await (const segment of listSegments(bucket, name, head?.index)) until = Math.max(until, segment.until);
-  return { name, head, snapshots, since: Number.isFinite(since) ? since : until, until, problems };
+  let revisionMax = head?.clusterRevision ?? Infinity;
+  for await (const segment of listSegments(bucket, name, head?.index)) {
+    until = Math.max(until, segment.until);
+    // An entry makes one revision at most.
+    revisionMax += segment.last - segment.first + 1;
+  }
+  return {
+    name,
+    head,
+    snapshots,
+    since: Number.isFinite(since) ? since : until,
+    until,
+    revisionMax,
+    problems,
+  };
 }
 
 /** All timelines, oldest first. Throws BACKUP_MISSING if there is none. */
@@ -114,10 +129,10 @@ export function findTimeline(all: readonly Timeline[], moment: Moment): Timeline
   const timelines = timelinesNamed(all, moment.timeline);
   const { time, revision } = moment;
   const newest = Math.max(...timelines.map(({ since }) => since));
-  const found = timelines.filter(({ since, until, snapshots, head }) => {
+  const found = timelines.filter(({ since, until, snapshots, revisionMax }) => {
     if (time !== undefined) return since <= time && time <= until;
     if (revision === undefined) return Math.max(since, until) >= newest;
-    return (snapshots[0]?.revision ?? 0) <= revision && revision <= (head?.clusterRevision ?? Infinity);
+    return (snapshots[0]?.revision ?? 0) <= revision && revision <= revisionMax;
   });
   if (found.length === 1) return found[0]!;
   if (found.length > 1) {
