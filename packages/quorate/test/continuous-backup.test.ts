@@ -193,10 +193,12 @@ test.serial(
   async (t) => {
     const { url, leader } = await cluster(t, 1);
     const times: number[] = [];
+    const heads: Buffer[] = [];
     for (const key of ["a", "b", "c"]) {
       await leader.put(key);
       times.push(await moment());
       await leader.uploaded();
+      heads.push(await readFile(join(url, leader.backup().timeline!, "head.json")));
     }
     await leader.stop();
     t.like(await verify(t, url), [{ problems: [], latest: { keys: 3 } }]);
@@ -220,6 +222,9 @@ test.serial(
       }
       await writeFile(file, content);
     }
+    // As after a crash between a segment and the head.
+    await writeFile(head, heads[1]!);
+    t.deepEqual(await keysAt(url, { revision: 4 }), ["a", "b", "c"]);
   },
 );
 
