@@ -2,6 +2,7 @@
 import { createPrivateKey, generateKeyPair, type KeyObject } from "node:crypto";
 import { promisify } from "node:util";
 import { type CertificateSigner, issuerOf, signCertificate } from "@quorate/pki/sign";
+import { signingCertificate } from "./ca-bundle.ts";
 import type { CertificateFiles, CertificateRequest } from "./certificate-request.ts";
 
 const HOUR_MS = 3_600_000;
@@ -15,7 +16,10 @@ const generateKeys = promisify(generateKeyPair);
 const signers = new WeakMap<CertificateFiles, CertificateSigner>();
 
 function signerOf(ca: CertificateFiles): CertificateSigner {
-  const signer = signers.get(ca) ?? { key: createPrivateKey(ca.key), issuer: issuerOf(ca.certificate) };
+  const signer = signers.get(ca) ?? {
+    key: createPrivateKey(ca.key),
+    issuer: issuerOf(signingCertificate(ca).toString()),
+  };
   signers.set(ca, signer);
   return signer;
 }
@@ -44,9 +48,10 @@ export async function issueCertificate(
   request: CertificateRequest,
 ): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
-  const certificate = signCertificate(
-    { ...request, isCa: false, ...validity(CERTIFICATE_DAYS), publicKey },
-    signerOf(ca),
-  );
-  return { certificate, key: pemOf(privateKey) };
+  return { certificate: certifyKey(ca, request, publicKey), key: pemOf(privateKey) };
+}
+
+/** A certificate for an existing key, as PEM. */
+export function certifyKey(ca: CertificateFiles, request: CertificateRequest, publicKey: KeyObject): string {
+  return signCertificate({ ...request, isCa: false, ...validity(CERTIFICATE_DAYS), publicKey }, signerOf(ca));
 }

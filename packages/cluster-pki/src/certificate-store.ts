@@ -11,13 +11,15 @@ import { join } from "node:path";
 import { CodedError, messageOf } from "@quorate/base";
 import type { WriteFile } from "@quorate/host/locked-writer";
 import { writeFileAtomically } from "@quorate/host/write-file-atomically";
+import { certificatesOf, signingCertificate } from "./ca-bundle.ts";
 import type { CertificateFiles, CertificateRequest } from "./certificate-request.ts";
 import type { KeyPairFiles } from "./read-pem.ts";
 
-/** Certificates that expire sooner than this are renewed at the next start. */
-const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
+/** Certificates that expire sooner than this are renewed. */
+export const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
 
-async function readIfPresent(path: string): Promise<string | undefined> {
+/** The text of a file; undefined if it does not exist. */
+export async function readIfPresent(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
@@ -79,7 +81,7 @@ export class CertificateStore {
     if (ca.key === "") return this.#given(name, found, ca);
     if (found && !this.#problemOf(found)) {
       const certificate = new X509Certificate(found.certificate);
-      const issuer = new X509Certificate(ca.certificate);
+      const issuer = signingCertificate(ca);
       const endsInMs = Date.parse(certificate.validTo) - Date.now();
       const isSigned = certificate.verify(issuer.publicKey);
       if (isSigned && endsInMs > RENEW_BEFORE_MS && covers(certificate, request)) return found;
@@ -102,8 +104,9 @@ export class CertificateStore {
   #given(name: string, found: CertificateFiles | undefined, ca: CertificateFiles): CertificateFiles {
     const { certFile } = this.paths(name);
     const problem = found ? this.#problemOf(found) : "it is missing";
-    const { publicKey } = new X509Certificate(ca.certificate);
-    if (found && !problem && new X509Certificate(found.certificate).verify(publicKey)) return found;
+    const isSigned = (pem: string) =>
+      certificatesOf(ca.certificate).some(({ publicKey }) => new X509Certificate(pem).verify(publicKey));
+    if (found && !problem && isSigned(found.certificate)) return found;
     const message = `${certFile}: ${problem ?? "another CA has signed it"}`;
     throw new CodedError(
       "CERTIFICATE_INVALID",
@@ -121,7 +124,7 @@ export class CertificateStore {
 
   #problemOf({ certificate, key }: CertificateFiles, isKeyElsewhere = false): string | undefined {
     try {
-      const parsed = new X509Certificate(certificate);
+      const parsed = signingCertificate({ certificate, key });
       if (!isKeyElsewhere && !parsed.checkPrivateKey(createPrivateKey(key)))
         return "its private key does not belong to it";
       return Date.parse(parsed.validTo) < Date.now() ? "it has expired" : undefined;

@@ -68,11 +68,18 @@ export interface RunningControllers {
    * Resolves once the system namespaces and all bootstrap objects exist, also in this member's watch cache.
    */
   bootstrapped(): Promise<void>;
+  /** Publishes another CA bundle from now on. */
+  renewRootCertificate(bundle: string): void;
   /** Resolves once no controller writes any more and this member's leases and endpoints are removed. */
   stop(): Promise<void>;
 }
 
 const BOOTSTRAP_POLL_MS = 20;
+/** They are started anew when the CA bundle changes. */
+const CA_PUBLISHERS: readonly ControllerName[] = [
+  "serviceaccount-token-controller",
+  "root-ca-certificate-publisher-controller",
+];
 
 function loopNamed(name: ControllerName, given: ControllersOptions): Controller {
   const options = given.storesOf ? { ...given, stores: given.storesOf(name) } : given;
@@ -120,10 +127,19 @@ export function startControllers(options: ControllersOptions): RunningController
       new FlowSchemaStatus(options),
       new CrdRegistration(options),
       ...(options.remote ? [new ApiServiceStatus(options, options.remote)] : []),
-      ...[...enabled].map((name) => loopNamed(name, options)),
+      ...[...enabled].filter((name) => !CA_PUBLISHERS.includes(name)).map((name) => loopNamed(name, options)),
     ],
     log,
   );
+  const startPublishers = (bundle: string): LeaderControllers => {
+    const names = CA_PUBLISHERS.filter((name) => enabled.has(name));
+    const controllers = names.map((name) => loopNamed(name, { ...options, rootCertificate: bundle }));
+    const started = new LeaderControllers(leadership, controllers, (level, ...line) => {
+      if (level !== "info") log(level, ...line);
+    });
+    started.start();
+    return started;
+  };
   const ownControllers: Controller[] = [
     ...(identity ? [new IdentityLease(options, identity)] : []),
     ...(endpoints ? [new ServiceEndpoints(options, endpoints)] : []),
@@ -132,6 +148,8 @@ export function startControllers(options: ControllersOptions): RunningController
     ? kubeletClientBinding(options, options.kubeletClientGroup)
     : undefined;
   leaderControllers.start();
+  let published = options.rootCertificate;
+  let publishers = Promise.resolve(startPublishers(published));
   binding?.start();
   let isStopped = false;
   const untilBootstrapped = async (): Promise<void> => {
@@ -149,11 +167,17 @@ export function startControllers(options: ControllersOptions): RunningController
   });
   return {
     bootstrapped: () => bootstrapped,
+    renewRootCertificate: (bundle) => {
+      if (isStopped || bundle === published) return;
+      published = bundle;
+      publishers = publishers.then((old) => old.stop()).then(() => startPublishers(bundle));
+    },
     stop: async () => {
       isStopped = true;
       await bootstrapped;
       await Promise.all([
         leaderControllers.stop(),
+        publishers.then((running) => running.stop()),
         binding?.stop(),
         ...ownControllers.map((one) => one.stop()),
       ]);

@@ -30,7 +30,7 @@ export {
   writePeerMessages,
   writeSnapshotHead,
 } from "./peers/peer-codec.ts";
-export { type PeerTls, parsePeerUrl } from "./peers/peer-socket.ts";
+export { JOIN_SERVER_NAME, type PeerTls, parsePeerUrl } from "./peers/peer-socket.ts";
 export type { PeerTrafficCounts } from "./peers/peer-traffic.ts";
 export type {
   ControlResponse,

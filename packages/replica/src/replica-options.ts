@@ -23,6 +23,8 @@ export interface ReplicaOptions {
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
+  /** Transfer the leadership as soon as another voter can take it. Needs empty `clientUrls`. */
+  readonly isArbiter?: boolean;
   /** The data directory's ID. It is published, so that a member can't rejoin without its data. */
   readonly directoryId?: bigint;
   /** The initial members of a new cluster; absent if this member joins one. */

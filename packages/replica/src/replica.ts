@@ -45,6 +45,7 @@ export class Replica {
   #pumping = false;
   #stopping = false;
   #stopped = false;
+  #isResigning = false;
   #failure: Error | undefined;
   #lastTick = 0;
 
@@ -236,10 +237,24 @@ export class Replica {
     await this.options.state.close().catch(() => {});
   }
 
-  #handOver(): Promise<void> {
+  #handOver(matchMin = 0): Promise<void> {
     const { raft, duties } = this.#parts;
-    const candidates = progressOf(raft.status()).filter(({ id }) => this.options.transport.isConnected(id));
+    const candidates = progressOf(raft.status()).filter(
+      ({ id, match }) => match >= matchMin && this.options.transport.isConnected(id),
+    );
     return duties.handOver(candidates, (line) => this.note(line));
+  }
+
+  /**
+   * An arbiter must be able to win an election, since it may be the only one left with the newest entries. It
+   * leads until another voter has them all: a transfer blocks writes, so it does not begin earlier.
+   */
+  #resignAsArbiter(): void {
+    if (this.#isResigning || !this.#parts.knownLeader.leading) return;
+    this.#isResigning = true;
+    void this.#handOver(Math.max(1, this.store.appliedIndex)).then(() => {
+      this.#isResigning = false;
+    });
   }
 
   #start(): void {
@@ -322,6 +337,7 @@ export class Replica {
       if (!goesOn) return;
       applier.run();
       background.pump();
+      if (this.options.isArbiter) this.#resignAsArbiter();
       // Applying may have unblocked Raft, especially a configuration change.
       const goesOnStill = this.#takeReadies();
       outbox.flush();

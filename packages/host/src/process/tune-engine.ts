@@ -17,6 +17,8 @@ const FLAGS = [
   "--no-turbo-loop-peeling",
   "--no-turboshaft-loop-unrolling",
 ];
+/** An arbiter trades speed for memory: its heap stays small, and no optimizing compiler runs. */
+const ARBITER_FLAGS = "--semi-space-growth-factor=1 --heap-growing-percent=30 --no-turbofan --no-maglev";
 /** Both semi-spaces together. V8 would grow them to 128 MB without saving time. */
 const YOUNG_BYTES_MAX = 16 << 20;
 /** Left alone, V8 lets a large heap grow fourfold between collections. */
@@ -24,12 +26,16 @@ const OLD_GROWTH_PERCENT = 60;
 /** A store's data is off-heap, and its heap is so small that V8 would collect it twice a second. */
 const SMALL_STORE = { growthPercent: 160, bytesMax: 80 << 20 };
 
-type Server = "api" | "store";
+type Server = "api" | "store" | "arbiter";
 
 /** Leaves a process alone that was started with a size for its young generation. */
 export function tuneEngine(server: Server): void {
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
   if (/semi.space/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
+  if (server === "arbiter") {
+    setFlagsFromString(ARBITER_FLAGS);
+    return;
+  }
   for (const flag of FLAGS) setFlagsFromString(flag);
   steerHeap(server);
 }

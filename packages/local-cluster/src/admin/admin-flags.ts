@@ -10,6 +10,7 @@ import { readPemBytes, readTls } from "@quorate/cluster-pki/read-pem";
 import type { PeerTls } from "@quorate/replica";
 import { list } from "@quorate/server/flag-values";
 import type { ClusterAdmin } from "@quorate/store-server/cluster-admin";
+import type { PeerAdmin } from "@quorate/store-server/peer-admin";
 import type { Command } from "commander";
 import type { ClusterLayout } from "../cluster-layout.ts";
 import { readLayout } from "../read-layout.ts";
@@ -63,6 +64,13 @@ export async function openAdmin(flags: AdminFlags): Promise<ClusterAdmin> {
   }
   const tls = (await readPeerTls(flags)) ?? local?.tls;
   return new PeerAdmin({ peerUrls, tls: peerUrls.some((url) => url.startsWith("https:")) ? tls : undefined });
+}
+
+/** Like `openAdmin`, for what etcd's API has no call for. */
+export async function openPeerAdmin(flags: AdminFlags): Promise<PeerAdmin> {
+  if (flags.endpoints)
+    throw bad("this command needs the peer port: give --data-dir or --peer-urls, not --endpoints");
+  return (await openAdmin(flags)) as PeerAdmin;
 }
 
 async function openEtcdAdmin(flags: AdminFlags, endpoints: readonly string[]): Promise<ClusterAdmin> {

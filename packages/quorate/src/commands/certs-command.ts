@@ -7,6 +7,7 @@ import { DEFAULT_SERVICE_RANGE } from "@quorate/registry/service-address";
 import { addressRanges, port } from "@quorate/server/flag-values";
 import { MEMBER_NAME } from "@quorate/server/member-name";
 import { Command, InvalidArgumentError } from "commander";
+import { rotateCaCommand } from "./rotate-ca-command.ts";
 
 const HOST_NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i;
 const ON_THE_MACHINE = "/var/lib/quorate";
@@ -16,6 +17,7 @@ interface CertsFlags {
   readonly out: string;
   readonly securePort: number;
   readonly peerPort: number;
+  readonly withCaKeys: boolean;
   readonly serviceClusterIpRange: string;
 }
 
@@ -43,6 +45,7 @@ async function makeCerts(members: readonly MemberPlace[], flags: CertsFlags): Pr
     folder: out,
     members: members.map((member) => ({ ...member, endpoint: urlOf(member.hosts[0]!, securePort) })),
     serviceRange: serviceClusterIpRange,
+    withCaKeys: flags.withCaKeys,
   });
   const initialCluster = members.map(({ name, hosts }) => `${name}=${urlOf(hosts[0]!, peerPort)}`).join(",");
   const lines = members.flatMap(({ name, hosts }) => {
@@ -62,7 +65,7 @@ async function makeCerts(members: readonly MemberPlace[], flags: CertsFlags): Pr
   process.stdout.write(
     `${[
       `Made certificates for ${members.map(({ name }) => name).join(", ")} in ${place}.`,
-      `Keep ${join(place, "authorities")}: its keys sign renewals and further members, which need none.`,
+      `Keep ${join(place, "authorities")}: its keys sign renewals and further members.`,
       ...lines,
       "",
       "# from anywhere",
@@ -89,5 +92,7 @@ export function certsCommand(): Command {
       addressRanges,
       DEFAULT_SERVICE_RANGE,
     )
-    .action(makeCerts);
+    .option("--with-ca-keys", "give members the CA keys, for renewal, member invite and rotate-ca", false)
+    .action(makeCerts)
+    .addCommand(rotateCaCommand());
 }

@@ -13,6 +13,7 @@ import type { AdminMember, ClusterAdmin } from "@quorate/store-server/cluster-ad
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput, renderValue } from "../terminal/output.ts";
 import { renderTable } from "../terminal/render-table.ts";
+import { inviteCommand } from "./invite-command.ts";
 
 interface OutputFlags extends AdminFlags {
   readonly output: OutputForm;
@@ -62,11 +63,11 @@ function shown({ id, name }: AdminMember): string {
 export function renderMembers(members: readonly AdminMember[]): string {
   return renderTable([
     ["ID", "NAME", "STATUS", "ROLE", "PEER URLS", "CLIENT URLS"],
-    ...members.map(({ id, name, peerUrls, clientUrls, isLearner }) => [
+    ...members.map(({ id, name, peerUrls, clientUrls, isLearner, isArbiter }) => [
       id.toString(16),
       name || "-",
       name === "" ? "unstarted" : "started",
-      isLearner ? "learner" : "voter",
+      `${isLearner ? "learner" : "voter"}${isArbiter ? " (arbiter)" : ""}`,
       peerUrls.join(","),
       clientUrls.join(",") || "-",
     ]),
@@ -234,6 +235,7 @@ export function memberCommand(): Command {
   const command = new Command("member").description("list, add, remove and promote members of the cluster");
   for (const verb of [
     listCommand(),
+    inviteCommand(),
     addCommand(),
     removeCommand(),
     replaceCommand(),

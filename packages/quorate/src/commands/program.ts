@@ -33,8 +33,10 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = lookupTable({
   version: async () => (await import("./version-command.ts")).versionCommand(),
 });
 
+const arbiter = async () => (await import("./arbiter-command.ts")).arbiterCommand();
+
 /** With the command of that name, or with all of them where there is none. Parsing throws CommanderErrors. */
-export async function makeProgram(asked: string | undefined): Promise<Command> {
+export async function makeProgram(asked: string | undefined, args: readonly string[] = []): Promise<Command> {
   const program = new Command("quorate")
     .description("A Kubernetes API server with its own Raft-replicated, etcd-v3-compatible store.")
     .helpCommand("help [command]", "show the flags of a command")
@@ -44,7 +46,12 @@ export async function makeProgram(asked: string | undefined): Promise<Command> {
         write(`quorate: ${failureLine(text.replace(/^error: /, ""))} (see --help)\n`),
     })
     .exitOverride();
-  const one = asked !== undefined && Object.hasOwn(COMMANDS, asked) ? COMMANDS[asked] : undefined;
+  const isArbiter = asked === "serve" && args.includes("--arbiter");
+  const one = isArbiter
+    ? arbiter
+    : asked !== undefined && Object.hasOwn(COMMANDS, asked)
+      ? COMMANDS[asked]
+      : undefined;
   for (const make of one ? [one] : Object.values(COMMANDS)) {
     program.addCommand(inherit((await make()).copyInheritedSettings(program), program));
   }

@@ -8,7 +8,7 @@ const USAGE = 2;
 
 /** `words` are the arguments after `quorate`. */
 export async function runProgram(words: readonly string[]): Promise<void> {
-  const program = await makeProgram(words[0]);
+  const program = await makeProgram(words[0], words.slice(1));
   try {
     await program.parseAsync(words, { from: "user" });
   } catch (error) {

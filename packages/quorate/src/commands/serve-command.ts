@@ -1,6 +1,5 @@
 /** `quorate serve`: one member in this process, until it is asked to stop or can't go on. */
-import { CodedError, startTimer } from "@quorate/base";
-import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
+import { startTimer } from "@quorate/base";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { isClusterMember, reportToParent } from "@quorate/host/member-report";
@@ -8,20 +7,22 @@ import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { checkApiserverFlags } from "@quorate/server/apiserver-flags";
+import { givenFlagsOf } from "@quorate/server/member-flags";
 import { addServeFlags, type ServeFlags } from "@quorate/server/serve-flags";
 import { Command } from "commander";
+import { exitAfterFailure } from "./exit-after-failure.ts";
 
 /** Bound: a member that can't stop cleanly within this is ended all the same. */
 const STOP_MS = 9_000;
 
-async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
+async function serve(flags: ServeFlags, given: readonly string[], stopping: StopSignals): Promise<void> {
   const [{ completeFlags }, { levelOfVerbosity, openLog }, { startMember }] = await Promise.all([
     import("@quorate/server/complete-flags"),
     import("@quorate/server/member-log"),
     import("@quorate/server/start-member"),
   ]);
   const ignored = checkApiserverFlags(flags as unknown as Record<string, unknown>);
-  const options = await completeFlags(flags);
+  const options = await completeFlags(flags, given);
   const log = openLog(flags.logLevel ?? levelOfVerbosity(flags.v ?? 0), options.name, options.logFormat);
   for (const warning of options.warnings) log.warn(warning);
   if (ignored.length > 0) log.warn({ flags: ignored }, "flags of kube-apiserver without effect here");
@@ -42,6 +43,13 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
   });
   // A member that is stopped before it is ready reports no error.
   ready.catch(() => {});
+  const { findPkiFolder } = await import("@quorate/cluster-pki/pki-folder");
+  const { name, peers, files } = options;
+  const pkiFolder = findPkiFolder(name, peers.tls?.certFile) ?? findPkiFolder(name, files.serving.certFile);
+  if (pkiFolder !== undefined) {
+    const { keepCertificatesRenewed } = await import("@quorate/cluster-pki/renew-certificates");
+    keepCertificatesRenewed(pkiFolder, name, (level, text, fields) => log[level](fields ?? {}, text));
+  }
   const failure = await Promise.race([stopping.asked, member.ended]);
   if (failure instanceof Error) throw failure;
   log.info({ why: failure }, "stopping");
@@ -57,18 +65,13 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
   log.info("stopped");
 }
 
-async function runServe(flags: ServeFlags): Promise<void> {
+async function runServe(flags: ServeFlags, command: Command): Promise<void> {
   const stopping = untilAskedToStop({ ignoreInterrupt: isClusterMember() });
   try {
-    await serve(flags, stopping);
+    await serve(flags, givenFlagsOf(command), stopping);
     stopping.close();
   } catch (error) {
-    const code = error instanceof CodedError ? error.code : "INTERNAL";
-    const message = failureLine(error);
-    process.stderr.write(`quorate: ${message}\n`);
-    await reportToParent({ event: "failed", code, message });
-    // Threads and sockets of a half-started member must not keep the process.
-    process.exit(exitCodeOf(error));
+    await exitAfterFailure(error);
   }
 }
 

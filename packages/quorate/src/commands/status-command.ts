@@ -84,7 +84,7 @@ export function renderStatus(members: readonly ShownStatus[]): string {
       member.id?.toString(16) ?? "-",
       member.api ?? member.endpoint,
       ...(hasApi ? [readiness(member)] : []),
-      member.role,
+      member.isArbiter ? `${member.role} (arbiter)` : member.role,
       cell(member.term),
       cell(member.lastIndex),
       cell(member.appliedIndex),

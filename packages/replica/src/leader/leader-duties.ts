@@ -59,6 +59,10 @@ export class LeaderDuties {
     if (!membership().conf.voters.includes(to)) {
       throw new CodedError("BAD_LEADER_TRANSFEREE", `member ${to.toString(16)} is not a voting member`);
     }
+    if (membership().find(to)?.isArbiter) {
+      const message = `member ${to.toString(16)} is an arbiter: choose a member that serves clients`;
+      throw new CodedError("BAD_LEADER_TRANSFEREE", message);
+    }
     if (to === self) return;
     transfer(to);
     const end = clock.now() + transferMs;
@@ -68,7 +72,7 @@ export class LeaderDuties {
     }
   }
 
-  /** Transfers the leadership to the most up-to-date voter among `candidates`. Never rejects. */
+  /** Transfers the leadership to the most up-to-date voter among `candidates`, arbiters aside. Never rejects. */
   async handOver(
     candidates: readonly { readonly id: MemberId; readonly match: number }[],
     note: (line: string) => void,
@@ -76,7 +80,7 @@ export class LeaderDuties {
     const { self, membership } = this.#options;
     const { voters } = membership().conf;
     const [best] = candidates
-      .filter(({ id }) => id !== self && voters.includes(id))
+      .filter(({ id }) => id !== self && voters.includes(id) && !membership().find(id)?.isArbiter)
       .sort((a, b) => b.match - a.match);
     if (!best) return;
     note(`transferring the leadership to member ${best.id.toString(16)}`);

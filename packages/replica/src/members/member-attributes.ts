@@ -14,7 +14,12 @@ export interface MemberAttributes {
   readonly clientUrls: readonly string[];
   /** The ID of the data directory that it first started with; absent or 0n until then. */
   readonly directoryId?: bigint;
+  /** It votes, but serves no clients and does not stay the leader. Absent until it has started. */
+  readonly isArbiter?: boolean;
 }
+
+/** Compat: an arbiter is encoded as a client URL, which earlier releases store and replicate unchanged. */
+const ARBITER_URL = "arbiter://";
 
 function writeStrings(w: ByteWriter, texts: readonly string[]): void {
   w.uint32(texts.length);
@@ -32,7 +37,7 @@ export function writeAttributes(w: ByteWriter, member: MemberAttributes): void {
   w.id(member.id);
   w.text(member.name);
   writeStrings(w, member.peerUrls);
-  writeStrings(w, member.clientUrls);
+  writeStrings(w, member.isArbiter ? [ARBITER_URL] : member.clientUrls);
   w.id(member.directoryId ?? 0n);
 }
 
@@ -40,7 +45,8 @@ export function writeAttributes(w: ByteWriter, member: MemberAttributes): void {
 export function readAttributes(r: ByteReader): MemberAttributes {
   const [id, name, peerUrls, clientUrls] = [r.id(), r.text(), readStrings(r), readStrings(r)];
   const directoryId = r.id();
-  return { id, name, peerUrls, clientUrls, ...(directoryId === 0n ? undefined : { directoryId }) };
+  const member = { id, name, peerUrls, clientUrls, ...(directoryId === 0n ? undefined : { directoryId }) };
+  return clientUrls[0] === ARBITER_URL ? { ...member, clientUrls: [], isArbiter: true } : member;
 }
 
 /** One member of `--initial-cluster`. */

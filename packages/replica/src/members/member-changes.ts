@@ -116,6 +116,9 @@ export class MemberChanges {
       if (voters.length === 1 && voters[0] === call.member) {
         throw refused("LAST_VOTER", `member ${id} is the only one that votes: it can't be removed`);
       }
+      if (voters.every((voter) => voter === call.member || membership.find(voter)?.isArbiter)) {
+        throw refused("LAST_VOTER", `without member ${id} only arbiters would vote: remove those first`);
+      }
       this.#check((cluster) => checkRemoval(cluster, view));
       return { steps: step("remove"), context: new Uint8Array(0) };
     }

@@ -11,6 +11,7 @@ export interface MemberReportsOptions {
   readonly self: MemberId;
   readonly name: string;
   readonly clientUrls: readonly string[];
+  readonly isArbiter: boolean;
   readonly directoryId: bigint;
   /** Whether the disk calls for the alarm; undefined while that is not decided. */
   readonly diskNeedsAlarm: () => boolean | undefined;
@@ -42,15 +43,16 @@ export class MemberReports {
   }
 
   #attributes(): LogCommand | undefined {
-    const { self, name, clientUrls, directoryId, state } = this.#options;
+    const { self, name, clientUrls, isArbiter, directoryId, state } = this.#options;
     const known = state().membership.find(self);
     if (!known) return undefined;
     // Never overwritten: it distinguishes this member from one that lost its data.
     if (known.directoryId && known.directoryId !== directoryId) return undefined;
-    const isPublished = known.name === name && known.clientUrls.join() === clientUrls.join();
+    const isPublished =
+      known.name === name && known.clientUrls.join() === clientUrls.join() && !known.isArbiter === !isArbiter;
     if (isPublished && (known.directoryId ?? 0n) === directoryId) return undefined;
     const directory = directoryId === 0n ? undefined : { directoryId };
-    return { op: "member-update", member: { ...known, name, clientUrls, ...directory } };
+    return { op: "member-update", member: { ...known, name, clientUrls, isArbiter, ...directory } };
   }
 
   #quotaAlarm(): LogCommand | undefined {

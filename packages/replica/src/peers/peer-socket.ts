@@ -170,12 +170,17 @@ export interface PeerListener {
   readonly accept: (socket: Socket) => void;
   readonly network?: HostNetwork;
   readonly note?: (line: string) => void;
-  /** Called before each handshake: resolves with reloaded certificates if they changed. Never rejects. */
+  /** Called before each handshake: resolves with the current certificates. Never rejects. */
   readonly renewTls?: () => Promise<PeerTls | undefined>;
+  /** Serves connections to `JOIN_SERVER_NAME`, which need no certificate; absent: there are none. */
+  readonly join?: (socket: Socket) => void;
 }
 
+/** The TLS server name (SNI) with which a machine that has no certificate yet asks to join. */
+export const JOIN_SERVER_NAME = "join.quorate.invalid";
+
 function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Server {
-  const { accept, note = () => {}, renewTls, network = NODE_NETWORK } = listener;
+  const { accept, note = () => {}, renewTls, join, network = NODE_NETWORK } = listener;
   const accepted = (socket: Socket): void => {
     tune(socket);
     accept(socket);
@@ -186,10 +191,18 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
     {
       ...contextOf(tls),
       requestCert: tls.ca !== undefined,
-      rejectUnauthorized: tls.ca !== undefined,
+      rejectUnauthorized: tls.ca !== undefined && !join,
       handshakeTimeout: CONNECT_TIMEOUT_MS,
     },
     (socket) => {
+      if (join && socket.servername === JOIN_SERVER_NAME) return join(socket);
+      // Safety: with `join`, TLS has let every client through. Node calls a resumed TLS 1.3 session
+      // authorized even if it had no certificate.
+      if (tls.ca !== undefined && join && !(socket.authorized && socket.getPeerX509Certificate())) {
+        const why = socket.authorizationError ?? "it has no certificate";
+        note(`a peer connection from ${socket.remoteAddress} was rejected: ${why}`);
+        return void socket.destroy();
+      }
       const isChecked = isRestricted(inUse) || inUse.revokedSerials !== undefined;
       if (!isChecked || isAllowed(inUse, socket.getPeerCertificate())) return accepted(socket);
       note(`a peer connection from ${socket.remoteAddress} was refused: ${notAllowed().message}`);
@@ -206,7 +219,7 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
   return createPlainServer((socket) => {
     socket.on("error", () => socket.destroy());
     void renewTls().then((renewed) => {
-      if (renewed) {
+      if (renewed && renewed !== inUse) {
         secured.setSecureContext(contextOf(renewed));
         trustIntermediates(secured);
         inUse = renewed;

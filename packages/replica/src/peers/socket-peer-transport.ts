@@ -28,6 +28,8 @@ export interface SocketPeerTransportOptions {
   readonly tls?: PeerTls;
   /** Called before each handshake: resolves with reloaded certificates if they changed. Never rejects. */
   readonly renewTls?: () => Promise<PeerTls | undefined>;
+  /** See PeerListener. */
+  readonly join?: (socket: Socket) => void;
   /** Absent: the operating system's. */
   readonly network?: HostNetwork;
   readonly clock: Clock;
@@ -65,20 +67,26 @@ export class SocketPeerTransport implements PeerTransport {
   static async listen(options: SocketPeerTransportOptions): Promise<SocketPeerTransport> {
     const transport = new SocketPeerTransport(options);
     try {
-      for (const listen of options.listen) {
-        const server = await listenForPeers(listen, options.tls, {
-          accept: (socket) => transport.#accept(socket),
-          network: options.network,
-          note: options.note,
-          renewTls: options.renewTls && (() => transport.#renewed()),
-        });
-        transport.#servers.push(server);
-      }
+      for (const listen of options.listen) await transport.listenOn(listen);
     } catch (error) {
       await transport.close();
       throw error;
     }
     return transport;
+  }
+
+  /** Listens on one more address; throws like `listen`. */
+  async listenOn(address: PeerListen): Promise<void> {
+    const { network, note, join, renewTls } = this.#options;
+    const server = await listenForPeers(address, this.#tls, {
+      accept: (socket) => this.#accept(socket),
+      network,
+      note,
+      join,
+      renewTls: renewTls && (() => this.reloadTls()),
+    });
+    if (this.#closed) server.close();
+    else this.#servers.push(server);
   }
 
   start(handlers: PeerHandlers): void {
@@ -118,7 +126,7 @@ export class SocketPeerTransport implements PeerTransport {
     if (url === undefined) throw new CodedError("UNAVAILABLE", `member ${to.toString(16)} is not known`);
     const hello = this.#hello(to, "snapshot");
     const { clock, random } = this.#options;
-    await this.#renewed();
+    await this.reloadTls();
     const tls = this.#tls;
     const transferId = (BigInt(random.int(2 ** 31)) << 32n) | BigInt(random.int(2 ** 32));
     const target = { address: parsePeerUrl(url), tls, network: this.#network, hello, clock, transferId };
@@ -167,11 +175,11 @@ export class SocketPeerTransport implements PeerTransport {
     return { protocol: PEER_PROTOCOL_VERSION, clusterId, from: self, to, purpose, directoryId };
   }
 
-  /** Reloads the TLS settings; gives the new ones if they changed. */
-  async #renewed(): Promise<PeerTls | undefined> {
+  /** Resolves with the current TLS settings, changed or not: each listener and link must see a change. */
+  async reloadTls(): Promise<PeerTls | undefined> {
     const renewed = await this.#options.renewTls?.();
     if (renewed) this.#tls = renewed;
-    return renewed;
+    return this.#tls;
   }
 
   #openLink(peer: Peer): PeerChannel {
@@ -180,7 +188,7 @@ export class SocketPeerTransport implements PeerTransport {
       hello: this.#hello(peer.id, "messages"),
       tls: () => {
         // If they have changed by now, the next attempt uses them.
-        void this.#renewed();
+        void this.reloadTls();
         return this.#tls;
       },
       network: this.#network,

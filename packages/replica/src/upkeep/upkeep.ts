@@ -62,6 +62,7 @@ export class Upkeep {
       self,
       name: options.name,
       clientUrls: options.clientUrls,
+      isArbiter: options.isArbiter ?? false,
       directoryId: options.directoryId ?? 0n,
       diskNeedsAlarm: () => this.#spaceReport.needsAlarm,
       state,

@@ -16,6 +16,9 @@ const OF_EACH_MEMBER: Readonly<Record<string, string>> = lookupTable({
   "--listen-peer-urls": "--base-port",
   "--initial-advertise-peer-urls": "--base-port",
   "--etcd-servers": "",
+  "--join": "",
+  "--join-token": "",
+  "--arbiter": "",
 });
 
 /** Returns the parsed flags. Throws BAD_FLAGS with the reason, which names the flag. */

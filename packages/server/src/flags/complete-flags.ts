@@ -13,6 +13,7 @@ import {
   ensureClusterCertificates,
 } from "@quorate/cluster-pki/cluster-certificates";
 import { writeKubeconfig } from "@quorate/cluster-pki/kubeconfig";
+import { findPkiFolder, SHARED_MARK } from "@quorate/cluster-pki/pki-folder";
 import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
 import { selectControllers } from "@quorate/controllers/controller-selection";
 import { isFile } from "@quorate/host/is-file";
@@ -24,11 +25,13 @@ import type { CredentialFiles, MemberOptions } from "../member/member-options.ts
 import type { ControllerSettings } from "../member/serve-api.ts";
 import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentication-flags.ts";
 import { readBackupFlags } from "./backup-flags.ts";
+import { completeJoin, hostOf, httpsUrl, isWildcard, PEER_PORT } from "./complete-join.ts";
 import { ownAddresses } from "./default-route.ts";
 import { kubeletFilesOf } from "./kubelet-flags.ts";
 import { MEMBER_NAME } from "./member-name.ts";
 import { proxyClientOf } from "./proxy-flags.ts";
 import { readApiServerSettings } from "./read-api-server-settings.ts";
+import { requiredFlagsOf } from "./required-flags.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { namedServingOf } from "./serving-flags.ts";
 
@@ -72,15 +75,15 @@ function checkFlags(flags: ServeFlags): void {
 async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise<void> {
   const { initialCluster, peerCertFile } = flags;
   if (!initialCluster?.includes(",") || peerCertFile || !/=https:/.test(initialCluster)) return;
-  const [hasAuthority, hasItsKey] = await Promise.all(
-    ["peer-ca.crt", "peer-ca.key"].map((name) =>
+  const [hasAuthority, hasItsKey, isShared] = await Promise.all(
+    ["peer-ca.crt", "peer-ca.key", SHARED_MARK].map((name) =>
       access(join(folder, name)).then(
         () => true,
         () => false,
       ),
     ),
   );
-  if (hasAuthority && !hasItsKey) return;
+  if (hasAuthority && (isShared || !hasItsKey)) return;
   fail(
     "--initial-cluster names several members over https: they need certificates of one CA. " +
       '"quorate certs" makes them for all; ' +
@@ -147,13 +150,8 @@ function etcdClientsOf(flags: ServeFlags, peerTls: TlsFiles | undefined): Member
   };
 }
 
-function isWildcard(address: string): boolean {
-  return address === "0.0.0.0" || address === "::";
-}
-
 function endpointOf(address: string, port: number): string {
-  const host = isWildcard(address) ? "127.0.0.1" : address;
-  return `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
+  return httpsUrl(isWildcard(address) ? "127.0.0.1" : address, port);
 }
 
 /** Whether any certificate must be generated. */
@@ -174,10 +172,6 @@ function controllerSettingsOf(flags: ServeFlags, advertiseAddress: string): Cont
     kubernetesNodePort: flags.kubernetesServiceNodePort,
     compactionIntervalMs: flags.etcdCompactionInterval,
   };
-}
-
-function hostOf(url: string): string {
-  return new URL(url).hostname.replace(/^\[|\]$/g, "");
 }
 
 interface MadeCredentials {
@@ -229,10 +223,14 @@ function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefi
   };
 }
 
-/** Makes what is missing; throws BAD_FLAGS naming the flags that do not go together. */
-export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
-  const flags = await withCertificatesOf(given);
-  checkFlags(flags);
+/** Makes what is missing; throws BAD_FLAGS naming the flags that do not go together. `given`: their names on the command line. */
+export async function completeFlags(
+  parsed: ServeFlags,
+  given: readonly string[] = [],
+): Promise<MemberOptions> {
+  const withCertificates = await withCertificatesOf(parsed);
+  checkFlags(withCertificates);
+  const flags = await completeJoin(withCertificates, given);
   const dataDirectory = resolve(flags.dataDir ?? `${flags.name}.quorate`);
   await checkPeerCertificates(flags, join(dataDirectory, "pki"));
   const hosts = isWildcard(flags.bindAddress)
@@ -271,6 +269,9 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
         caFile: flags.peerTrustedCaFile!,
       }
     : madeMember && { ...madeMember.peer, caFile: made!.peerCaFile };
+  const hasDefaultPeerUrl =
+    !flags.initialCluster && !flags.initialAdvertisePeerUrls && !given.includes("--listen-peer-urls");
+  const address = hosts.includes(advertiseAddress) ? advertiseAddress : hosts[0];
   return {
     name: flags.name,
     dataDirectory,
@@ -292,6 +293,8 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
       promoteWhenReady: flags.promoteWhenReady,
       listenUrls: flags.listenPeerUrls,
       advertiseUrls,
+      reachableUrl: hasDefaultPeerUrl && address ? httpsUrl(address, PEER_PORT) : undefined,
+      requiredFlags: requiredFlagsOf(flags, given, findPkiFolder(flags.name, peerTls?.certFile)),
       tls: isSecurePeer ? peerTls : undefined,
       heartbeatMs: flags.heartbeatInterval,
       electionMs: flags.electionTimeout ?? ETCD_DEFAULTS.electionMs,

@@ -5,7 +5,6 @@
  */
 
 import { DEFAULT_LIMITS } from "@quorate/apiserver/limits";
-import { ETCD_DEFAULTS } from "@quorate/base";
 import { CONTROLLER_NAMES } from "@quorate/controllers/controller-selection";
 import { formatDuration } from "@quorate/object";
 import { DEFAULT_SERVICE_RANGE } from "@quorate/registry/service-address";
@@ -33,10 +32,10 @@ import {
   port,
   sparseList,
   texts,
-  urlList,
 } from "./flag-values.ts";
 import { acceptGoSpellings } from "./go-spellings.ts";
 import { KUBELET_FLAGS, type KubeletFlags } from "./kubelet-flags.ts";
+import { JOIN_FLAGS, type JoinFlags, LOG_FLAGS, MEMBER_FLAGS } from "./member-flags.ts";
 import { PROXY_FLAGS, type ProxyFlags } from "./proxy-flags.ts";
 import { SERVING_FLAGS, type ServingFlags } from "./serving-flags.ts";
 
@@ -47,6 +46,7 @@ export interface ServeFlags
     AuthenticationFlags,
     BackupFlags,
     DiagnosticsFlags,
+    JoinFlags,
     KubeletFlags,
     ProxyFlags,
     ServingFlags {
@@ -277,61 +277,6 @@ const CONTROLLER_FLAGS: readonly FlagRow[] = [
   ],
 ];
 
-const MEMBER_FLAGS: readonly FlagRow[] = [
-  ["--name <name>", "name of this member", undefined, "default"],
-  ["--data-dir <folder>", "directory of the WAL and the state (default: <name>.quorate)"],
-  [
-    "--initial-cluster <list>",
-    "members of a new cluster, like m1=https://10.0.0.1:2380 (default: only this one)",
-  ],
-  ["--initial-cluster-state <state>", "new or existing", oneOf("new", "existing"), "new"],
-  [
-    "--promote-when-ready [boolean]",
-    "after joining as a learner, promote this member once it has caught up",
-    boolean,
-    true,
-  ],
-  ["--initial-cluster-token <token>", "token that makes the cluster ID unique", undefined, "etcd-cluster"],
-  ["--listen-peer-urls <urls>", "URLs to listen on for peer traffic", urlList, ["https://127.0.0.1:2380"]],
-  ["--initial-advertise-peer-urls <urls>", "peer URLs to advertise (default: --listen-peer-urls)", urlList],
-  [
-    "--peer-cert-file <file>",
-    "certificate for mTLS between members (default: generated in the data directory)",
-  ],
-  ["--peer-key-file <file>", "private key of --peer-cert-file"],
-  ["--peer-trusted-ca-file <file>", "CA bundle that verifies peer certificates"],
-  ["--listen-client-urls <urls>", "URLs to listen on for etcd clients (default: none)", urlList],
-  ["--advertise-client-urls <urls>", "client URLs to advertise (default: --listen-client-urls)", urlList],
-  ["--cert-file <file>", "serving certificate for etcd clients (default: the peer certificate)"],
-  ["--key-file <file>", "private key of --cert-file"],
-  ["--trusted-ca-file <file>", "CA bundle that verifies etcd clients (default: the peer CA)"],
-  [
-    "--client-cert-auth [boolean]",
-    "require mTLS of etcd clients, which can read every Secret",
-    boolean,
-    true,
-  ],
-  [
-    "--heartbeat-interval <ms>",
-    "interval between the leader's heartbeats",
-    integer(10, 60_000),
-    ETCD_DEFAULTS.heartbeatMs,
-  ],
-  [
-    "--election-timeout <ms>",
-    "time without a heartbeat that starts a leader election (default: adaptive, 350 to 1000)",
-    integer(50, 50_000),
-  ],
-  ["--snapshot-count <entries>", "applied entries between Raft log truncations", integer(100), 10_000],
-  ["--quota-backend-bytes <bytes>", "storage quota; above it puts are rejected (0: 2 GiB)", integer(0), 0],
-];
-
-const LOG_FLAGS: readonly FlagRow[] = [
-  ["--logging-format <form>", "json or text (default: text at a terminal, else json)", oneOf("json", "text")],
-  ["--log-level <level>", "debug, info, warn or error", oneOf("debug", "info", "warn", "error")],
-  ["-v, --v <number>", "log verbosity as in kube-apiserver: 4 and above is debug", integer(0)],
-];
-
 const NS_PER_MS = 1e6;
 
 /** A list that may be given several times; it replaces the default. */
@@ -365,6 +310,7 @@ export const SERVE_FLAG_GROUPS: readonly (readonly [string, readonly FlagRow[]])
   ["External etcd flags (instead of the built-in store):", EXTERNAL_FLAGS],
   ["Member and store flags (as etcd's):", MEMBER_FLAGS],
   ["Continuous backup flags:", BACKUP_FLAGS],
+  ["Join and arbiter flags:", JOIN_FLAGS],
   ["Profiling and metrics flags:", DIAGNOSTICS_FLAGS],
   ["Log flags:", LOG_FLAGS],
 ];

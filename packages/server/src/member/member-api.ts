@@ -107,17 +107,22 @@ export async function untilStoreResponds(kv: Kv, late: () => void): Promise<void
   }
 }
 
+/** The API server of a member. */
+export interface MemberApi extends RunningApi {
+  /** Reloads the files now. Throws CERTIFICATE_INVALID if they can't be used. */
+  reloadCertificates(): Promise<void>;
+}
+
 /** Resolves once the port is open and the caches have loaded. */
 export async function serveMemberApi(
   options: MemberOptions,
   credentials: MemberCredentials,
   log: Logger,
   store: MemberStore,
-): Promise<RunningApi> {
+): Promise<MemberApi> {
   const { serveApi } = await import("./serve-api.ts");
   const clock = new SystemClock();
   const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
-  const current = renewableOf(credentials);
   const { workers } = store;
   // Read at each start of a worker, since the level may have changed.
   const logging = () => ({ level: log.level, member: options.name, format: options.logFormat });
@@ -154,30 +159,22 @@ export async function serveMemberApi(
           debugSocketPath,
           api.setVerbosity,
         );
-  const reload = new RenewedFiles({
-    log: say,
-    read: async () => renewableOf(await readCredentials(options)),
-    current,
-  }).poll(clock, ({ tls, serviceAccountKeys }) => {
+  const apply = ({ tls, serviceAccountKeys, rootCertificate }: MemberCredentials): void => {
     api.renewKeys(serviceAccountKeys);
     api.server.renewTls(tls);
-  });
+    api.renewRootCertificate(rootCertificate);
+  };
+  const read = () => readCredentials(options);
+  const reload = new RenewedFiles({ log: say, read, current: credentials }).poll(clock, apply);
   return {
     ...api,
+    reloadCertificates: async () => apply(await read()),
     stop: () => {
       reload.stop();
       debugSocket?.close();
       return api.stop();
     },
   };
-}
-
-/** The credentials that are reloaded without a restart when their files change. */
-function renewableOf({
-  tls,
-  serviceAccountKeys,
-}: MemberCredentials): Omit<MemberCredentials, "rootCertificate"> {
-  return { tls, serviceAccountKeys };
 }
 
 /** A name that is unique on the machine and in the cluster. */

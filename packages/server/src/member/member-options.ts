@@ -63,6 +63,10 @@ export interface MemberOptions {
     readonly promoteWhenReady: boolean;
     readonly listenUrls: readonly string[];
     readonly advertiseUrls: readonly string[];
+    /** See PkiSettings. */
+    readonly reachableUrl?: string;
+    /** See PkiSettings. */
+    readonly requiredFlags?: readonly string[];
     /** Absent where the peer URLs are http. */
     readonly tls: TlsFiles | undefined;
     readonly heartbeatMs: number;

@@ -89,6 +89,8 @@ export interface RunningApi {
   readonly schema: ReturnType<typeof builtinSchema>;
   /** Replaces the service account keys. */
   renewKeys(keys: ServiceAccountKeys): void;
+  /** Replaces the CA bundle that is published in every namespace. */
+  renewRootCertificate(bundle: string): void;
   /** Sets the log verbosity of all processes. */
   readonly setVerbosity: (verbosity: number) => void;
   /** Resolves once the bootstrap objects exist. */
@@ -280,6 +282,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
         tokens?.renewKeys(keys);
         handle.renewKeys(keys);
       },
+      renewRootCertificate: (bundle) => controllers.renewRootCertificate(bundle),
       setVerbosity: (verbosity) => handle.setVerbosity(verbosity),
       bootstrapped: () => bootstrapped,
       stop: async () => {

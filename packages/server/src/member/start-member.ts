@@ -4,14 +4,19 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode } from "@quorate/base";
+import { findPkiFolder } from "@quorate/cluster-pki/pki-folder";
 import { readCaBundle, readKeyPair } from "@quorate/cluster-pki/read-credentials";
-import type { KvSocketAddress } from "@quorate/replica";
-import { type RunningReplica, startReplica } from "@quorate/store-server/start-replica";
+import {
+  type RunningReplica,
+  type StartReplicaOptions,
+  startReplica,
+} from "@quorate/store-server/start-replica";
 import { DEFAULT_ETCD_API, type EtcdApiSettings } from "@quorate/store-server/surface-settings";
 import { placeSocket } from "../workers/workers-plan.ts";
 import { LeaderWatch } from "./leader-watch.ts";
 import {
   checkSecurePort,
+  type MemberApi,
   type MemberCredentials,
   type MemberStore,
   readCredentials,
@@ -21,7 +26,6 @@ import {
 } from "./member-api.ts";
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
-import type { RunningApi } from "./serve-api.ts";
 
 const LAST_WORD_MS = 2_000;
 
@@ -67,8 +71,9 @@ async function openReplica(
   options: MemberOptions,
   log: Logger,
   leaders: LeaderWatch,
-  socket: KvSocketAddress | undefined,
+  { socket, reloadCertificates }: Pick<StartReplicaOptions, "socket" | "reloadCertificates">,
 ): Promise<RunningReplica> {
+  const folder = findPkiFolder(options.name, options.peers.tls?.certFile);
   const { peers, etcdClients } = options;
   const surface = await surfaceOf(options);
   return startReplica({
@@ -83,6 +88,11 @@ async function openReplica(
     promoteWhenReady: peers.promoteWhenReady,
     listenPeerUrls: peers.listenUrls,
     peerTls: peers.tls,
+    pki:
+      folder === undefined
+        ? undefined
+        : { folder, requiredFlags: peers.requiredFlags ?? [], reachableUrl: peers.reachableUrl },
+    reloadCertificates,
     heartbeatMs: peers.heartbeatMs,
     electionMs: peers.isElectionMeasured ? undefined : peers.electionMs,
     snapshotCount: options.snapshotCount,
@@ -100,7 +110,7 @@ async function openApi(
   leaders: LeaderWatch,
   log: Logger,
   workers: MemberStore["workers"],
-): Promise<RunningApi> {
+): Promise<MemberApi> {
   await untilStoreResponds(replica.kv, () => log.warn("no quorum yet: are the other members started?"));
   const { members } = await replica.status();
   return serveMemberApi(options, credentials, log, {
@@ -126,14 +136,17 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   });
   const socket = options.apiWorkers > 1 ? placeSocket(options.dataDirectory) : undefined;
   const givenUp = new AbortController();
-  const replicaOpening = openReplica(options, log, leaders, socket);
+  const replicaOpening = openReplica(options, log, leaders, {
+    socket,
+    reloadCertificates: async () => (await opening).reloadCertificates(),
+  });
   // While the replica opens in its thread, this one loads the API server's code.
   const [replica] = await Promise.all([replicaOpening, import("./serve-api.ts")]);
   const [memberId, clusterId] = [replica.id.toString(16), replica.clusterId.toString(16)];
   log.info({ memberId, clusterId }, "the replica runs");
   await leaders.follow(replica);
   const workers = socket && { socket, signal: givenUp.signal };
-  const opening = openApi(options, credentials, replica, leaders, log, workers);
+  const opening: Promise<MemberApi> = openApi(options, credentials, replica, leaders, log, workers);
   const failedToOpen = new Promise<Error>((resolve) => {
     opening.catch((error: Error) => resolve(error));
   });

@@ -12,6 +12,7 @@ export interface AdminMember {
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
+  readonly isArbiter?: boolean;
 }
 
 /** The status that a member reports; unknown fields are absent. */
@@ -20,6 +21,7 @@ export interface AdminStatus {
   readonly name: string;
   readonly endpoint: string;
   readonly role: "leader" | "follower" | "learner" | "candidate" | "unknown";
+  readonly isArbiter?: boolean;
   readonly term?: number;
   readonly lastIndex?: number;
   readonly appliedIndex?: number;

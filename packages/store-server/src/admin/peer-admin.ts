@@ -1,5 +1,5 @@
 /** ClusterAdmin over the members' peer ports. Needs only the cluster's peer certificates. */
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, hasCode, messageOf } from "@quorate/base";
 import { ControlClient, type MemberView, type PeerTls, type ReplicaStatus } from "@quorate/replica";
 import type { AdminRequest } from "../replica/handle-admin-request.ts";
 import { RemoteMembership } from "../replica/remote-membership.ts";
@@ -10,6 +10,8 @@ export interface PeerAdminOptions {
   readonly peerUrls: readonly string[];
   readonly tls: PeerTls | undefined;
 }
+
+const ASK_TIMEOUT_MS = 30_000;
 
 /** Tries the URLs in order and uses the first member that responds. */
 export class PeerAdmin implements ClusterAdmin {
@@ -30,7 +32,9 @@ export class PeerAdmin implements ClusterAdmin {
 
   async status(): Promise<readonly AdminStatus[]> {
     const members = await this.#membership.list(false);
-    return Promise.all(members.map((member) => this.#statusOf(member)));
+    return Promise.all(
+      members.map(async (member) => ({ ...(await this.#statusOf(member)), isArbiter: member.isArbiter })),
+    );
   }
 
   add(peerUrls: readonly string[], isLearner: boolean): Promise<AdminMember> {
@@ -60,6 +64,22 @@ export class PeerAdmin implements ClusterAdmin {
   async *backup(): AsyncGenerator<Uint8Array> {
     const request: AdminRequest = { op: "backup" };
     yield* (await this.#connected()).chunks(request);
+  }
+
+  /** Sends a request to one member, on a connection of its own. Errors begin with the member's name. */
+  async askMember({ id, name, peerUrls }: AdminMember, request: AdminRequest): Promise<unknown> {
+    let client: ControlClient | undefined;
+    try {
+      client = await ControlClient.open(peerUrls[0] ?? "", this.#options.tls, ASK_TIMEOUT_MS);
+      return await client.ask(request);
+    } catch (error) {
+      const why = hasCode(error, "UNKNOWN_REQUEST")
+        ? "it runs an earlier release: upgrade it"
+        : messageOf(error);
+      throw new CodedError((error as CodedError).code, `member ${name || id.toString(16)}: ${why}`);
+    } finally {
+      client?.close();
+    }
   }
 
   close(): void {

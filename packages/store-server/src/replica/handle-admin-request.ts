@@ -5,6 +5,7 @@
 import type { AppendTimesRequest } from "@quorate/backup/continuous-backup";
 import { CodedError } from "@quorate/base";
 import type { ControlResponse } from "@quorate/replica";
+import type { MemberPki, PkiRequest } from "./handle-pki-request.ts";
 import { handleControlRequest, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
 import type { StateRequest } from "./state-transfer.ts";
 
@@ -14,7 +15,8 @@ export type AdminRequest =
   /** Streams a backup in chunks. */
   | { readonly op: "backup" }
   | AppendTimesRequest
-  | StateRequest;
+  | StateRequest
+  | PkiRequest;
 
 const OPS: readonly AdminRequest["op"][] = [
   "status",
@@ -28,12 +30,22 @@ const OPS: readonly AdminRequest["op"][] = [
   "backup",
   "append-times",
   "state",
+  "invite",
+  "ca-rotation",
 ];
 
 /** Executes a request. Rejects with UNKNOWN_REQUEST for an unknown one. */
-export async function handleAdminRequest(open: OpenReplica, request: unknown): Promise<ControlResponse> {
+export async function handleAdminRequest(
+  open: OpenReplica,
+  request: unknown,
+  pki?: MemberPki,
+): Promise<ControlResponse> {
   const asked = request as AdminRequest;
   if (!OPS.includes(asked?.op)) throw new CodedError("UNKNOWN_REQUEST", "unknown request");
+  if (asked.op === "invite" || asked.op === "ca-rotation") {
+    const { handlePkiRequest } = await import("./handle-pki-request.ts");
+    return { result: await handlePkiRequest(open.replica, asked, pki) };
+  }
   if (asked.op === "state") {
     const { sendState } = await import("./state-transfer.ts");
     return { result: null, chunks: sendState(open.replica, asked) };

@@ -3,6 +3,7 @@
  * and the replica package. Runs in the replica's worker thread, or in process for tests.
  */
 import { existsSync, statSync } from "node:fs";
+import type { Socket } from "node:net";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import { readTls } from "@quorate/cluster-pki/read-pem";
 import { logOfLines, RenewedFiles } from "@quorate/cluster-pki/renewed-files";
@@ -25,6 +26,7 @@ import { handleAdminRequest } from "./handle-admin-request.ts";
 import { identifyMember, type MemberIdentity } from "./member-identity.ts";
 import { openDirectory } from "./open-directory.ts";
 import { openState, withRestartAdvice } from "./open-state.ts";
+import { PeerListeners } from "./peer-listeners.ts";
 import { PeersFile } from "./peers-file.ts";
 import type { OpenReplica } from "./replica-control.ts";
 import type { ReplicaSettings } from "./replica-settings.ts";
@@ -37,6 +39,8 @@ export interface ReplicaHooks {
   readonly leaderChanged?: (leader: bigint) => void;
   /** Reloads `peerCertificates`: resolves with the new ones if they have changed. Never rejects. */
   readonly renewPeerTls?: () => Promise<PeerTls | undefined>;
+  /** Resolves once the API server uses the certificate files as they are now. */
+  readonly reloadCertificates?: () => Promise<void>;
   /** Aborted on shutdown: a start that waits for other members gives up. */
   readonly stopping?: AbortSignal;
   /** Reports a fatal error. */
@@ -90,7 +94,12 @@ function renewalOf({ peerTls: files }: ReplicaSettings, hooks: ReplicaHooks): Re
   return () => renewed.take();
 }
 
-function openTransport(settings: ReplicaSettings, plan: Plan, identity: MemberIdentity, hooks: ReplicaHooks) {
+function openTransport(
+  settings: ReplicaSettings,
+  plan: Plan,
+  identity: MemberIdentity,
+  hooks: ReplicaHooks & { readonly join: ((socket: Socket) => void) | undefined },
+) {
   const urls = settings.listenPeerUrls ?? plan.peerUrls;
   const renewTls = renewalOf(settings, hooks);
   return SocketPeerTransport.listen({
@@ -100,6 +109,7 @@ function openTransport(settings: ReplicaSettings, plan: Plan, identity: MemberId
     listen: urls.map(parsePeerUrl),
     tls: plan.tls,
     renewTls,
+    join: hooks.join,
     clock: new SystemClock(),
     random: systemRandom(),
     // Longer than the election timeout, which should detect a silent leader first.
@@ -131,7 +141,13 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     const hasData = recovered.entries.length > 0 || recovered.start.index > 1;
     const isNew = isToBeNew && (hasData || plan.initial.some(({ id }) => id === identity.id));
     const bootstrap = isNew ? plan.initial : undefined;
-    const transport = await openTransport(settings, plan, identity, hooks);
+    let opened: OpenReplica | undefined;
+    const { pki } = settings;
+    const serveJoin = (socket: Socket): void => {
+      socket.on("error", () => {});
+      void import("../join/serve-join.ts").then((join) => join.serveJoin(socket, opened?.replica, pki!));
+    };
+    const transport = await openTransport(settings, plan, identity, { ...hooks, join: pki && serveJoin });
     closers.unshift(() => transport.close());
     const peersFile = await PeersFile.read(directory.path, hooks.note);
     closers.unshift(() => peersFile.written());
@@ -169,7 +185,8 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
         peerTls: () => transport.tls,
         needsNewTimeline: settings.forceNewCluster === true,
       }));
-    let opened: OpenReplica | undefined;
+    const listenUrls = settings.listenPeerUrls ?? plan.peerUrls;
+    const listeners = pki?.reachableUrl ? new PeerListeners(transport, listenUrls, hooks.note) : undefined;
     const replica = await Replica.open({
       ...identity,
       name: settings.name,
@@ -177,6 +194,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       clientUrls: settings.advertiseClientUrls ?? [],
       bootstrap,
       seeds,
+      isArbiter: settings.isArbiter,
       log,
       recovered,
       state,
@@ -191,11 +209,15 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       trim: { entriesMax: snapshotCount + entriesKept, entriesKept, bytesMax: LOG_BYTES_MAX },
       control: async (request) => {
         if (!opened) throw new CodedError("UNAVAILABLE", "the member is starting");
-        return handleAdminRequest(opened, request);
+        const reload = () => Promise.all([transport.reloadTls(), hooks.reloadCertificates?.()]);
+        return handleAdminRequest(opened, request, pki && { ...pki, reload });
       },
       note: hooks.note,
       leaderChanged: hooks.leaderChanged,
-      peersChanged: (peers) => peersFile.update(peers),
+      peersChanged: (peers) => {
+        peersFile.update(peers);
+        if (opened) listeners?.follow(opened.replica);
+      },
       failed: hooks.failed,
     });
     backup?.start(replica);
@@ -217,6 +239,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
         await directory.close();
       },
     };
+    listeners?.follow(replica);
     return opened;
   } catch (error) {
     for (const close of closers) await close().catch(() => {});

@@ -57,4 +57,20 @@ export interface ReplicaSettings {
   readonly rebuildWaitMs?: number;
   /** A learner requests its promotion as soon as it has caught up. */
   readonly promoteWhenReady?: boolean;
+  /** It votes, but does not stay the leader. */
+  readonly isArbiter?: boolean;
+  /** Serve invitations, joins and CA rotations; absent: the certificates are the operator's own. */
+  readonly pki?: PkiSettings;
+}
+
+/** A member with generated certificates. */
+export interface PkiSettings {
+  readonly folder: string;
+  /**
+   * Only for a member with the default peer URL, on loopback: the URL to which an invitation moves it. Such a
+   * member also listens wherever the membership puts it.
+   */
+  readonly reachableUrl?: string;
+  /** The flags, like `--encryption-provider-config`, that a joining member must be given too. */
+  readonly requiredFlags: readonly string[];
 }

@@ -3,7 +3,7 @@
  * and reports events to the parent.
  */
 
-import { parentPort, workerData } from "node:worker_threads";
+import { MessageChannel, parentPort, workerData } from "node:worker_threads";
 import { CodedError, messageOf } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
@@ -29,6 +29,15 @@ function tell(message: ReplicaWorkerMessage): void {
   parentPort?.postMessage(message);
 }
 
+function reloadCertificates(): Promise<void> {
+  const { port1, port2: done } = new MessageChannel();
+  parentPort?.postMessage({ type: "reload", done } satisfies ReplicaWorkerMessage, [done]);
+  return new Promise((resolve, reject) => {
+    port1.on("message", (why: string) => reject(new CodedError("CERTIFICATE_INVALID", why)));
+    port1.on("close", resolve);
+  });
+}
+
 function failure(error: unknown): { readonly code: string; readonly message: string } {
   return { code: error instanceof CodedError ? error.code : "INTERNAL", message: messageOf(error) };
 }
@@ -38,6 +47,7 @@ async function openMember(): Promise<OpenReplica> {
   const own = { ...settings, cachesRecords: surface !== undefined };
   const open = await openReplica(own, {
     note: (line) => tell({ type: "note", line }),
+    reloadCertificates,
     leaderChanged: (leader) => tell({ type: "leader", leader }),
     failed: (error) => tell({ type: "failed", ...failure(error) }),
   });

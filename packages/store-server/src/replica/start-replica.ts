@@ -31,6 +31,8 @@ export type ReplicaWorkerMessage =
   /** The running member had a fatal error. */
   | { readonly type: "failed"; readonly code: string; readonly message: string }
   | { readonly type: "leader"; readonly leader: bigint }
+  /** The parent closes `done` once it has reloaded its certificates, or first posts why it can't. */
+  | { readonly type: "reload"; readonly done: MessagePort }
   | { readonly type: "note"; readonly line: string };
 
 /** Lists and changes the membership; each method resolves with the resulting member list. */
@@ -69,6 +71,8 @@ export interface StartReplicaOptions extends ReplicaSettings {
   readonly surface?: EtcdApiSettings;
   /** Serve its Kv to other processes of this machine as well. */
   readonly socket?: KvSocketAddress;
+  /** See ReplicaHooks. */
+  readonly reloadCertificates?: () => Promise<void>;
   /** Logs one line. */
   readonly note?: (line: string) => void;
   /** Called on every leader change, possibly before the start resolves; 0n if there is no known leader. */
@@ -112,7 +116,7 @@ function membershipOf(membership: RemoteMembership): ReplicaMembership {
  * ...
  */
 export async function startReplica(options: StartReplicaOptions): Promise<RunningReplica> {
-  const { note, leaderChanged, surface, socket, ...settings } = options;
+  const { note, leaderChanged, reloadCertificates, surface, socket, ...settings } = options;
   const { port1, port2 } = new MessageChannel();
   const worker = startWorker({ settings, surface, socket, port: port2 });
   const identity = Promise.withResolvers<{ readonly id: bigint; readonly clusterId: bigint }>();
@@ -123,7 +127,11 @@ export async function startReplica(options: StartReplicaOptions): Promise<Runnin
     if (message.type === "note") note?.(message.line);
     else if (message.type === "leader") leaderChanged?.(message.leader);
     else if (message.type === "ready") identity.resolve(message);
-    else {
+    else if (message.type === "reload") {
+      void (reloadCertificates?.() ?? Promise.resolve())
+        .catch((error: Error) => message.done.postMessage(error.message))
+        .finally(() => message.done.close());
+    } else {
       reason ??= new CodedError(message.code, message.message);
       void worker.terminate();
     }
