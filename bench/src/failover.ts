@@ -6,7 +6,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { type Fault, faults } from "./failover/faults.ts";
+import { arbiterFaults, type Fault, faults } from "./failover/faults.ts";
 import { duration, htmlOf } from "./failover/html.ts";
 import {
   etcdProgram,
@@ -29,6 +29,7 @@ const HELP = `npm run failover -- [options]
   --reference      etcd in turn with Quorate's store (implies --surface store; needs Go)
   --repeat N       each fault N times (default 1)
   --members N      members of the cluster (default 3)
+  --arbiter        the last member is an arbiter; adds the faults ${arbiterFaults.map(({ name }) => name)}
   --fill MB        so much in the store before, in values that don't compress (default 0)
   --unprivileged   proxies and held syncs, also where namespaces and frozen file systems could be had
   --out DIR        where the page, the plots and the JSON go (default bench/results)
@@ -43,18 +44,24 @@ interface Options {
   readonly reference: boolean;
   readonly repeat: number;
   readonly members: number;
+  readonly hasArbiter: boolean;
   readonly privileged: boolean;
   readonly calmMs: number;
   readonly fillBytes: number;
   readonly out: string;
 }
 
-function chooseFaults(names: readonly string[] | undefined, smoke: boolean): readonly Fault[] {
-  if (!names) return smoke ? faults.filter((fault) => fault.smoke) : faults;
+function chooseFaults(
+  names: readonly string[] | undefined,
+  smoke: boolean,
+  hasArbiter: boolean,
+): readonly Fault[] {
+  const known = hasArbiter ? [...faults, ...arbiterFaults] : faults;
+  if (!names) return smoke ? known.filter((fault) => fault.smoke) : known;
   return names.map((name) => {
-    const fault = faults.find((candidate) => candidate.name === name);
+    const fault = known.find((candidate) => candidate.name === name);
     if (!fault)
-      throw new Error(`--only: there is no "${name}"; there are: ${faults.map((f) => f.name).join(", ")}`);
+      throw new Error(`--only: there is no "${name}"; there are: ${known.map((f) => f.name).join(", ")}`);
     return fault;
   });
 }
@@ -68,6 +75,7 @@ function readOptions(): Options | undefined {
       reference: { type: "boolean", default: false },
       repeat: { type: "string", default: "1" },
       members: { type: "string", default: "3" },
+      arbiter: { type: "boolean", default: false },
       fill: { type: "string" },
       unprivileged: { type: "boolean", default: false },
       out: { type: "string", default: fileURLToPath(new URL("../results", import.meta.url)) },
@@ -78,10 +86,12 @@ function readOptions(): Options | undefined {
   const surface = values.surface ?? (values.reference ? "store" : "api");
   if (surface !== "api" && surface !== "store")
     throw new Error(`--surface must be api or store, not "${surface}"`);
+  if (values.arbiter && surface !== "api") throw new Error("--arbiter needs --surface api");
   if (values.reference && surface === "api")
     throw new Error("--reference compares the stores: leave --surface api out");
   return {
-    chosen: chooseFaults(values.only?.split(","), values.smoke),
+    chosen: chooseFaults(values.only?.split(","), values.smoke, values.arbiter),
+    hasArbiter: values.arbiter,
     surface,
     reference: values.reference,
     repeat: positive(values.repeat, "repeat"),

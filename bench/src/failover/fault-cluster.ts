@@ -16,7 +16,7 @@ import { type Certificates, makeCertificates } from "../targets/certificates.ts"
 import { hasEnded } from "../targets/child.ts";
 import { isReady } from "../targets/ready.ts";
 import { canFreeze, type DataDisks, FrozenDisks, HeldSyncs } from "./disk-stall.ts";
-import type { MemberProgram } from "./member-program.ts";
+import { arbiterCommand, type MemberProgram } from "./member-program.ts";
 import { canUseNamespaces, NamespaceNetwork } from "./namespace-network.ts";
 import type { PeerNetwork } from "./peer-network.ts";
 import { ProxyNetwork } from "./proxy-network.ts";
@@ -30,6 +30,7 @@ const NAMESPACE_PORT = 6443;
 
 interface Member {
   readonly index: number;
+  readonly isArbiter: boolean;
   name: string;
   dataDirectory: string;
   state: "new" | "existing";
@@ -37,6 +38,8 @@ interface Member {
   readonly clientPort: number;
   readonly storePort: number;
   child: ChildProcess | undefined;
+  /** Where the log of its last start begins. */
+  logStart?: number;
   /** Nobody starts it again when it dies. */
   isDown: boolean;
 }
@@ -45,6 +48,8 @@ interface Member {
 export interface FaultClusterOptions {
   readonly program: MemberProgram;
   readonly members: number;
+  /** The last member is an arbiter. */
+  readonly hasArbiter?: boolean;
   /** Namespaces and frozen file systems where this process may make them; else, and where false, proxies. */
   readonly privileged: boolean;
   /** What is going to be put into the store before a fault; see `fillStore`. */
@@ -54,6 +59,7 @@ export interface FaultClusterOptions {
 /** Members with their processes. */
 export class FaultCluster {
   readonly program: MemberProgram;
+  /** An arbiter has none. */
   readonly endpoints: readonly string[];
   readonly credentials: Credentials;
   readonly network: PeerNetwork;
@@ -78,9 +84,9 @@ export class FaultCluster {
     this.#files = parts.files;
     this.#members = parts.members;
     this.credentials = parts.files.credentials;
-    this.endpoints = parts.members.map(
-      ({ index, clientPort }) => `https://${parts.network.clientHost(index)}:${clientPort}`,
-    );
+    this.endpoints = parts.members
+      .filter(({ isArbiter }) => !isArbiter)
+      .map(({ index, clientPort }) => `https://${parts.network.clientHost(index)}:${clientPort}`);
   }
 
   /** Starts all members; resolves once every one is ready. */
@@ -107,6 +113,7 @@ export class FaultCluster {
     for (let index = 0; index < count; index++) {
       members.push({
         index,
+        isArbiter: options.hasArbiter === true && index === count - 1,
         name: `m${index + 1}`,
         dataDirectory: await disks.add(index),
         state: "new",
@@ -127,6 +134,11 @@ export class FaultCluster {
       await cluster.stop();
       throw new Error(`${(error as Error).message}; the ends of the members' logs:\n${logs}`);
     }
+  }
+
+  /** The number of members. */
+  get size(): number {
+    return this.#members.length;
   }
 
   /** The id of a member's process; throws where it does not live. */
@@ -204,7 +216,7 @@ export class FaultCluster {
     const limit = performance.now() + limitMs;
     while (performance.now() < limit) {
       const ready = await Promise.all(this.endpoints.map((endpoint) => isReady(endpoint, this.credentials)));
-      if (ready.every(Boolean)) return;
+      if (ready.every(Boolean) && this.#members.every((member) => this.#isUp(member))) return;
       await pause(POLL_MS);
     }
     throw new Error(`not all members were ready within ${limitMs / 1000} s`);
@@ -216,6 +228,13 @@ export class FaultCluster {
     await this.network.close();
     await this.disks.close();
     await rm(this.#directory, { recursive: true, force: true });
+  }
+
+  /** An arbiter has no probe: its log says whether it has found a leader since its last start. */
+  #isUp(member: Member): boolean {
+    if (!member.isArbiter) return true;
+    const log = readFileSync(this.#logFile(member), "utf8");
+    return member.child !== undefined && log.includes("leads in term", member.logStart);
   }
 
   #logFile(member: Member): string {
@@ -233,7 +252,7 @@ export class FaultCluster {
   #spawn(member: Member): void {
     const { index } = member;
     const place = this.network.place(index);
-    const command = this.program.command({
+    const command = (member.isArbiter ? arbiterCommand : this.program.command)({
       ...member,
       files: this.#files,
       host: this.network.clientHost(index),
@@ -242,6 +261,7 @@ export class FaultCluster {
     });
     const [file, ...args] = this.network.wrap(index, command);
     const log = openSync(this.#logFile(member), "a");
+    if (member.isArbiter) member.logStart = readFileSync(this.#logFile(member), "utf8").length;
     const child = spawn(file!, args, {
       stdio: ["ignore", log, log],
       env: { ...process.env, ...this.disks.environment(index) },

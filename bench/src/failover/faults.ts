@@ -19,15 +19,16 @@ export interface Fault {
   inject(cluster: FaultCluster, mark: Mark): Promise<void>;
 }
 
-type Role = "leader" | "follower";
+type Role = "leader" | "follower" | "arbiter";
 
 const LAST_MS = 4_000;
 const READY_LIMIT_MS = 60_000;
 
-const who = (role: Role) => (role === "leader" ? "the leader" : "a follower");
+const who = (role: Role) => (role === "follower" ? "a follower" : `the ${role}`);
 
-/** The leader's place, or the next one. */
+/** The leader's place, the next one, or the arbiter's, which is the last. */
 async function pick(cluster: FaultCluster, role: Role): Promise<number> {
+  if (role === "arbiter") return cluster.size - 1;
   const leader = await cluster.getLeader();
   return role === "leader" ? leader : (leader + 1) % cluster.endpoints.length;
 }
@@ -104,7 +105,7 @@ const rollingRestart: Fault = {
   name: "rolling-restart",
   title: () => "SIGTERM of one member after the other, each ready again before the next",
   async inject(cluster, mark) {
-    for (let member = 0; member < cluster.endpoints.length; member++) {
+    for (let member = 0; member < cluster.size; member++) {
       mark(`SIGTERM member ${member + 1}`);
       const before = cluster.getPid(member);
       cluster.signal(member, "SIGTERM");
@@ -124,7 +125,7 @@ const killAll: Fault = {
   name: "kill-all",
   title: () => "kill -9 of all members at once",
   async inject(cluster, mark) {
-    const members = cluster.endpoints.map((_, member) => member);
+    const members = Array.from({ length: cluster.size }, (_, member) => member);
     mark("kill -9 all members");
     for (const member of members) cluster.signal(member, "SIGKILL");
   },
@@ -143,4 +144,11 @@ export const faults: readonly Fault[] = [
   rollingRestart,
   replacement,
   killAll,
+];
+
+/** For a cluster with an arbiter, after `faults`. */
+export const arbiterFaults: readonly Fault[] = [
+  killing("arbiter"),
+  freezing("arbiter"),
+  partitioning("arbiter"),
 ];

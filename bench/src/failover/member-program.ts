@@ -62,6 +62,18 @@ export const QUORATE_SERVE: MemberProgram = {
   ],
 };
 
+/** `quorate serve --arbiter`. */
+export function arbiterCommand(plan: MemberPlan): readonly string[] {
+  const { cert, key, ca } = plan.files;
+  return [
+    ...serveCommand({ ...plan, securePort: 0 }).slice(0, 3),
+    ...["--arbiter", "--name", plan.name, "--data-dir", plan.dataDirectory],
+    ...["--listen-peer-urls", plan.peerListenUrl, "--initial-cluster", plan.initialCluster],
+    ...["--peer-cert-file", cert, "--peer-key-file", key, "--peer-trusted-ca-file", ca],
+    ...QUOTA,
+  ];
+}
+
 /** `quorate store`. */
 export const QUORATE_STORE_PROGRAM = storeProgram("Quorate's store", QUORATE_STORE);
 

@@ -140,7 +140,7 @@ async function observe(
       title: fault.title(cluster),
       program: cluster.program.title,
       side: cluster.program.side,
-      members: clients.length,
+      members: cluster.size,
       startedMs,
       marks,
       writeGap: gap(successesOf(probe, "write")),

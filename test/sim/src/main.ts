@@ -14,6 +14,7 @@ const HELP = `node test/sim/src/main.ts [options]
   --clients N       so many clients on as many keys (default: the seed draws a few of each)
   --faults a,b      only these, or none: ${FAULTS.join(", ")}
   --scenarios a,b   run these, or all: ${SCENARIOS.join(", ")}
+  --arbiter         three members, of which one is an arbiter
   --keep-going      also after a seed that breaks a property
   --quiet           no line for each hundred seeds
 `;
@@ -67,6 +68,7 @@ async function main(): Promise<void> {
       clients: { type: "string" },
       faults: { type: "string" },
       scenarios: { type: "string" },
+      arbiter: { type: "boolean", default: false },
       "keep-going": { type: "boolean", default: false },
       quiet: { type: "boolean", default: false },
       help: { type: "boolean", short: "h", default: false },
@@ -82,6 +84,7 @@ async function main(): Promise<void> {
   const overrides: ProfileOverrides = {
     operations: countOf(values.operations, "operations"),
     ...(clients ? { clients, keys: clients } : undefined),
+    ...(values.arbiter ? { members: 3, arbiter: 1 } : undefined),
     ...(faults ? { faults } : undefined),
     ...(scenarios ? { scenarios } : undefined),
   };

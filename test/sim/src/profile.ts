@@ -86,6 +86,8 @@ export interface Profile {
   readonly strictReconfigCheck: boolean;
   /** How many members, of the lowest ids, have a fixed election timeout; the others measure theirs. */
   readonly fixedTimeouts: number;
+  /** Never drawn: the ID of the member that is an arbiter. */
+  readonly arbiter?: number;
   /** Raft's limits, so small at times that every one of them is met. */
   readonly raft: {
     readonly entryBytesMax: number;

@@ -174,6 +174,8 @@ class Run {
       if (member.isGone || member.starts === 0) continue;
       const store = member.replica?.store;
       if (!store) return `member ${member.id} does not serve`;
+      const { leader, options } = member.replica!;
+      if (options.isArbiter && leader === member.id) return `the arbiter ${member.id} still leads`;
       if (store.revision < history.lastRevision)
         return `member ${member.id} stands at revision ${store.revision}`;
     }

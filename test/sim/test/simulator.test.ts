@@ -22,3 +22,17 @@ test.serial("under every kind of fault nothing unsafe happens, and a healed clus
   t.true(writes > 700, `${writes} writes acknowledged`);
   t.true(met.size >= 12, `met only ${[...met].join()}`);
 });
+
+test.serial(
+  "two members and an arbiter survive faults, and the arbiter does not stay the leader",
+  async (t) => {
+    const faults = ["crash", "partition", "pause", "transfer"] as const;
+    let elections = 0;
+    for (let seed = 1; seed <= 3; seed++) {
+      const { violations, notes } = await simulate(seed, { operations: 300, members: 3, arbiter: 1, faults });
+      t.deepEqual(violations, [], `seed ${seed}`);
+      elections += notes.filter((note) => note.includes("member 1 leads")).length;
+    }
+    t.true(elections > 0, "the arbiter never won an election");
+  },
+);
