@@ -1,4 +1,4 @@
-/** A CA's `.crt` file is a bundle: during a rotation it holds two CAs, and the `.key` file says which signs. */
+/** A CA's `.crt` file is a bundle: in a rotation it holds two CAs, and the `.key` file says which signs. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { CertificateFiles } from "./certificate-request.ts";
 

@@ -24,7 +24,7 @@ function fetchText(port: number, path: string, tls: object): Promise<string> {
   });
 }
 
-test("the procedures join a member and an arbiter, and rotate the CAs without a failed request", async (t) => {
+test("the procedures join a member and an arbiter, and rotate the CAs under requests", async (t) => {
   t.timeout(300_000);
   const base = await freeBasePort(6);
   const peer = (n: number) => `--listen-peer-urls https://127.0.0.1:${base + 3 + n}`;

@@ -38,7 +38,7 @@ async function invite(wanted: string | undefined, flags: InviteFlags): Promise<v
       "The members listen on loopback: only this machine can join.",
     requiredFlags.length > 0 &&
       `Add these flags, with the same values and files: ${requiredFlags.join(", ")}.`,
-    `Run this on the new machine. The token works once, until ${new Date(expiresAtMs).toISOString()}; keep it secret.`,
+    `Run this on the new machine. The secret token works once, until ${new Date(expiresAtMs).toISOString()}.`,
   ];
   process.stderr.write(`${notes.filter(Boolean).join("\n")}\n`);
   const role = `${flags.arbiter ? "--arbiter " : ""}--name ${name}`;

@@ -1,4 +1,4 @@
-/** `quorate certs rotate-ca`: replaces the cluster's CAs in three phases, and says what to do between them. */
+/** `quorate certs rotate-ca`: replaces the CAs in three phases, and says what to do between them. */
 import type { RotationPhase } from "@quorate/cluster-pki/ca-rotation";
 import { type AdminFlags, openPeerAdmin, withAdminFlags } from "@quorate/local-cluster/admin-flags";
 import { Argument, Command } from "commander";
@@ -13,7 +13,7 @@ const AFTER: Readonly<Record<RotationPhase, string>> = {
 Then run: quorate certs rotate-ca switch
 `,
   switch: `All members use certificates of the new CAs, and still accept the old ones. Now:
-  - Users: issue a new kubeconfig for each with "quorate user add". The generated one is updated; copy it again.
+  - Users: issue new kubeconfigs with "quorate user add". The generated one is updated; copy it again.
   - Kubelets, controllers and etcd clients: give them client certificates of the new CAs.
   - kube-controller-manager: give it pki/ca.key and the last certificate of pki/ca.crt to sign with.
   - Simulated nodes: restart them.

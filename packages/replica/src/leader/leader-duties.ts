@@ -72,7 +72,7 @@ export class LeaderDuties {
     }
   }
 
-  /** Transfers the leadership to the most up-to-date voter among `candidates`, arbiters aside. Never rejects. */
+  /** Transfers leadership to the most up-to-date voter of `candidates` that is no arbiter. Never rejects. */
   async handOver(
     candidates: readonly { readonly id: MemberId; readonly match: number }[],
     note: (line: string) => void,

@@ -223,7 +223,7 @@ function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefi
   };
 }
 
-/** Makes what is missing; throws BAD_FLAGS naming the flags that do not go together. `given`: their names on the command line. */
+/** Makes what is missing; throws BAD_FLAGS for flags that conflict. `given`: see `givenFlagsOf`. */
 export async function completeFlags(
   parsed: ServeFlags,
   given: readonly string[] = [],

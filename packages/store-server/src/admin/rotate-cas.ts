@@ -1,6 +1,6 @@
 /**
- * The operator's end of `quorate certs rotate-ca`. It keeps no state: the members hold the rotation, and every
- * phase can be repeated.
+ * The operator's end of `quorate certs rotate-ca`. It keeps no state: the members hold the rotation, and
+ * every phase can be repeated.
  */
 import { CodedError } from "@quorate/base";
 import {
@@ -54,7 +54,7 @@ export async function rotateCas(admin: PeerAdmin, wanted: RotationPhase): Promis
   }
   const target = laterPhase(reached ?? wanted, wanted);
   const cas = found[0]?.cas ?? (await issueNewCas());
-  // Safety: a phase begins only after every member has confirmed the one before, which may have been cut short.
+  // Safety: a phase begins only after all members have confirmed the last, which may have been cut short.
   const phases = ROTATION_PHASES.slice(Math.max(0, next - 1), ROTATION_PHASES.indexOf(target) + 1);
   for (const phase of phases) {
     for (const { member } of states) {

@@ -1,7 +1,7 @@
 /**
- * Invitations, one key each in the store, with only a hash of the token's secret. A joining machine claims one
- * by compare-and-swap, so it works once in the whole cluster. The claim is a secret that the machine has saved
- * beforehand: with it, and only until its member has started, it can repeat an interrupted join.
+ * Invitations, one key each in the store, with only a hash of the token's secret. A joining machine claims
+ * one by compare-and-swap, so it works once in the whole cluster. The claim is a secret that the machine has
+ * saved first: with it, and only until its member has started, it can repeat an interrupted join.
  */
 import { CodedError } from "@quorate/base";
 import { findRotation } from "@quorate/cluster-pki/ca-rotation";

@@ -1,6 +1,6 @@
 /**
- * The join protocol, on the peer port under its own TLS server name: one line of JSON each way per connection.
- * `{"op":"ca"}` gets the peer CA bundle; `{"op":"join"}` is sent only to a server that the pinned CA verifies.
+ * The join protocol, on the peer port under its own TLS server name: one line of JSON each way.
+ * `{"op":"ca"}` gets the peer CA bundle; `{"op":"join"}` goes only to a server that the pinned CA verifies.
  */
 import type { Socket } from "node:net";
 import { CodedError } from "@quorate/base";

@@ -1,4 +1,4 @@
-/** A member that was started with the default peer URL, on loopback, listens wherever the membership puts it. */
+/** A member with the default peer URL, on loopback, listens wherever the membership puts it. */
 import { messageOf } from "@quorate/base";
 import { parsePeerUrl, type Replica, type SocketPeerTransport } from "@quorate/replica";
 
