@@ -71,6 +71,16 @@ test("a stored message gives the JSON, the values and the bytes that decoding it
     t.deepEqual(message, encodeMessage(schema.typeOf(gvk), whole, resolve));
     const object = messages.decode(message) as unknown as JsonObject;
     t.deepEqual(object, whole);
+    t.deepEqual(messages.encode(messages.decode(message, true)), stored, "untouched lazy fields are copied");
+    const touched = messages.decode(message, true);
+    t.is(objectJson(touched), objectJson(object));
+    t.deepEqual(messages.encode(touched), stored);
+    const changed = [true, false].map((isLazy) => messages.decode(message, isLazy));
+    for (const one of changed) {
+      delete one.spec;
+      one.metadata.managedFields = [];
+    }
+    t.deepEqual(messages.encode(changed[0]!), messages.encode(changed[1]!));
     // Keys such as "1" come first in a JavaScript object.
     t.is(
       objectJson(JSON.parse(messages.json(message).toString())),

@@ -3,7 +3,7 @@
  * it. A value is an exact decimal `unscaled * 10^-scale`; nothing finer than 1n exists (values are rounded
  * away from zero to it). Immutable.
  */
-import { CodedError, lookupTable } from "@quorate/base";
+import { BoundedCache, CodedError, lookupTable } from "@quorate/base";
 
 export type QuantityFormat = "BinarySI" | "DecimalSI" | "DecimalExponent";
 
@@ -51,6 +51,10 @@ export class QuantityError extends CodedError<"BadQuantity"> {
 /** No two groups can match the same digits: backtracking on a long invalid string would take minutes. */
 const GRAMMAR = /^([+-]?)([0-9]*)(?:\.([0-9]*))?((?:[eEinumkKMGTP]+[-+]?[0-9]*|[-+][0-9]*)?)$/;
 
+/** A cluster has few different quantities, and a pod's are read several times in one write. */
+const parsed = new BoundedCache<string, Quantity>(1_000);
+const CACHED_LENGTH_MAX = 12;
+
 function pow10(exponent: number): bigint {
   return 10n ** BigInt(exponent);
 }
@@ -79,6 +83,15 @@ export class Quantity {
   /** Parses a string, or a JSON number (as kube-apiserver's decoder accepts). Throws QuantityError. */
   static parse(input: string | number): Quantity {
     const text = String(input);
+    let quantity = parsed.get(text);
+    if (quantity === undefined) {
+      quantity = Quantity.#parse(text);
+      if (text.length <= CACHED_LENGTH_MAX) parsed.set(text, quantity);
+    }
+    return quantity;
+  }
+
+  static #parse(text: string): Quantity {
     if (text.length > LENGTH_MAX) {
       throw new QuantityError(`a quantity may not be longer than ${LENGTH_MAX} characters`);
     }

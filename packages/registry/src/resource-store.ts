@@ -117,6 +117,8 @@ export interface UpdateOptions {
   readonly keepsFields?: boolean;
   /** `change` gets the current state itself, not a copy, and must not modify it. */
   readonly sharesCurrent?: boolean;
+  /** `change` and the strategy read few of the object's fields. */
+  readonly isSparse?: boolean;
 }
 
 /** meta/v1 DeleteOptions, validated. */

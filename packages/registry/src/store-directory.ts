@@ -241,8 +241,8 @@ export class StoreDirectory {
       trackFields: fieldTracker(schema, resource),
       dryObject: (key: string, object: KubernetesObject) => cache.dryObject(key, object),
       cached: (key: string) => cache.tree.get(key),
-      decode: (object: CachedObject) => {
-        if (object.message) return object.decode();
+      decode: (object: CachedObject, isSparse?: boolean) => {
+        if (object.message) return cache.messages!.decode(object.message, isSparse);
         const { json } = object;
         return rememberStoredRawExtensions(fieldSets.parse(json.toString("utf8")), json);
       },

@@ -23,8 +23,11 @@ export interface StoredObject {
   bytesAt(path: string): Buffer | undefined;
   /** A fresh decoded copy, which the caller may change. */
   decode(): KubernetesObject;
-  /** As `decode`, with empty or absent `metadata.managedFields`. */
-  decodeWithoutManagedFields(): KubernetesObject;
+  /**
+   * As `decode`, for a caller that reads few of the fields, and not `metadata.managedFields`: JSON is parsed
+   * without those, and the large fields of protobuf are decoded when they are read.
+   */
+  decodeSparsely(): KubernetesObject;
   /**
    * Encoded once for each (group version, media type), then shared; `encode` makes the bytes on the first
    * call.

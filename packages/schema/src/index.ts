@@ -44,6 +44,7 @@ export {
   wrapProtobuf,
   writeItemHead,
 } from "./protobuf/envelope.ts";
+export { shallowCopy } from "./protobuf/lazy-fields.ts";
 export { StoredMessages } from "./protobuf/stored-messages.ts";
 export { apiVersionOf, parseApiVersion, SchemaRegistry } from "./schema-registry.ts";
 export type { CheckedObject, Kind, KindVersions, PrintedList, Printer, ScaleAccess } from "./served-kind.ts";

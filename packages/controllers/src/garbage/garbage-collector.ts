@@ -89,7 +89,7 @@ export class GarbageCollector implements Controller {
   async #read(name: ObjectName): Promise<Item | undefined> {
     const store = this.#context.stores.store(name.group, name.resource);
     const found = await findObject(store, name.namespace, name.name);
-    const metadata = found?.decodeWithoutManagedFields().metadata;
+    const metadata = found?.decodeSparsely().metadata;
     return metadata?.uid ? { ...name, store, uid: metadata.uid, metadata } : undefined;
   }
 

@@ -18,6 +18,7 @@ import {
   withFields,
 } from "./managed-fields.ts";
 import type { MergeType } from "./merge-type.ts";
+import { recentFieldSet } from "./shared-field-sets.ts";
 
 /** A kind in one version. */
 export interface MergeVersion {
@@ -113,7 +114,11 @@ function entryOf(
 ): OwnedFields {
   const fields = unionOf(remaining?.fieldsV1, own)!;
   if (former !== undefined && areSameFields(former.fieldsV1, fields)) return renewed(former, now);
-  return ownedBy(owner, fields, now);
+  return ownedBy(
+    owner,
+    former === undefined && owner.subresource === "" ? recentFieldSet(fields) : fields,
+    now,
+  );
 }
 
 /** The entry of a manager that changes only fields that it already owns, which stays as it is. */

@@ -44,7 +44,7 @@ export function ownedBy(owner: FieldOwner, fields: FieldSet, time: string | unde
     apiVersion,
     ...(time === undefined ? {} : { time }),
     fieldsType: "FieldsV1",
-    fieldsV1: inFieldOrder(fields) as OwnedFields["fieldsV1"],
+    fieldsV1: (frozen.has(fields) ? fields : inFieldOrder(fields)) as OwnedFields["fieldsV1"],
     ...(subresource === "" ? {} : { subresource }),
   };
 }

@@ -7,6 +7,8 @@ import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { objectJson } from "../object-json.ts";
 import { parseJson } from "../parse-json.ts";
 import { isObject } from "../patch/json-equal.ts";
+import { inFieldOrder } from "./field-order.ts";
+import { areSameFields, type FieldSet } from "./field-set.ts";
 import { freezeFields } from "./managed-fields.ts";
 
 /** Bound: shared sets, and the length of one. */
@@ -14,10 +16,14 @@ const SETS_MAX = 256;
 const LENGTH_MAX = 8_192;
 /** Sharing a set costs more than parsing it, so only one in this many cache misses does it. */
 const LEARNING_EVERY = 13;
+const RECENT_MAX = 3;
 
 const sets = new BoundedCache<string, JsonObject>(SETS_MAX);
 const texts = new WeakMap<object, string>();
 let misses = 0;
+/** The newest first. */
+let recent: readonly FieldSet[] = [];
+let newSets = 0;
 
 /** As `parseJson`; the result may be shared, and is frozen then. */
 export function parseFieldSet(text: string): JsonValue {
@@ -26,6 +32,17 @@ export function parseFieldSet(text: string): JsonValue {
   const fields = parseJson(text);
   if (++misses % LEARNING_EVERY === 0 && isObject(fields) && shareFieldSet(fields)) sets.set(text, fields);
   return fields;
+}
+
+/** A shared set with the same fields, if a new object had them a moment ago: a ReplicaSet's pods do. */
+export function recentFieldSet(fields: FieldSet): FieldSet {
+  const known = recent.find((set) => areSameFields(fields, set));
+  if (known !== undefined || ++newSets % RECENT_MAX !== 0) return known ?? fields;
+  const ordered = inFieldOrder(fields);
+  if (!shareFieldSet(ordered as JsonObject)) return ordered;
+  sets.set(texts.get(ordered)!, ordered as JsonObject);
+  recent = [ordered, ...recent.slice(0, RECENT_MAX - 1)];
+  return ordered;
 }
 
 /** Freezes a set that nobody else has, and caches its text. False if it is too long or not canonical. */

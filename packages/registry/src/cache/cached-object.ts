@@ -162,9 +162,9 @@ export class CachedObject implements StoredObject {
     return rememberStoredRawExtensions(parseJson(json.toString("utf8")) as KubernetesObject, json);
   }
 
-  decodeWithoutManagedFields(): KubernetesObject {
+  decodeSparsely(): KubernetesObject {
     const messages = this.#ownMessages;
-    if (messages) return messages.decode(this.#bytes, MANAGED_FIELDS.text);
+    if (messages) return messages.decode(this.#bytes, true);
     const json = this.#bytes;
     const at = MANAGED_FIELDS.offsetIn(json);
     if (at < 0) return this.decode();

@@ -13,7 +13,7 @@ import {
   parseTime,
   StatusError,
 } from "@quorate/object";
-import { isProtobuf } from "@quorate/schema";
+import { isProtobuf, shallowCopy } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { objectKey } from "../object-key.ts";
 import type { WriteOutcome } from "../object-writer.ts";
@@ -76,7 +76,7 @@ async function attempt(
   const { hooks, dryObject, writer, encode } = environment;
   const { pacer } = context;
   pacer?.weigh(current.bytes);
-  const object = await environment.decode(current);
+  const object = await environment.decode(current, true);
   if (pacer?.isLarge) await pacer.pause();
   if (hooks.checkDeletion) hooks.checkDeletion(object, options);
   else checkPreconditions(environment, object, name, options);
@@ -201,7 +201,9 @@ function beginDeletion(
   const finalizers = deletionFinalizers(object, options, strategy.defaultPropagation);
   const isGraceful = typeof grace === "object";
   if (finalizers.length === 0 && !isGraceful) return "now";
-  const metadata = { ...object.metadata };
+  const next = shallowCopy(object);
+  const metadata = shallowCopy(object.metadata);
+  next.metadata = metadata;
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;
   if (!metadata.deletionTimestamp && metadata.generation) metadata.generation++;
@@ -214,7 +216,7 @@ function beginDeletion(
     }
     metadata.deletionGracePeriodSeconds = 0;
   }
-  return { ...object, metadata };
+  return next;
 }
 
 type Grace = { readonly seconds: number; readonly time: string } | "pending" | "none";

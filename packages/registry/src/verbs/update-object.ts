@@ -109,8 +109,9 @@ async function attempt(
   const { pacer } = request.context;
   pacer?.weigh(origin.object.bytes);
   if (pacer?.isLarge) await pacer.pause();
-  const current = await decode(origin.object);
-  const given = request.options.sharesCurrent ? current : await decode(origin.object);
+  const { isSparse, sharesCurrent } = request.options;
+  const current = await decode(origin.object, isSparse);
+  const given = sharesCurrent ? current : await decode(origin.object, isSparse);
   if (pacer?.isLarge) await pacer.pause();
   const next = await request.change(given);
   if (pacer?.isLarge) await pacer.pause();

@@ -56,8 +56,11 @@ export interface WriteEnvironment {
   /** The object that a dry run would have written. */
   readonly dryObject: (key: string, object: KubernetesObject) => CachedObject;
   readonly cached: (key: string) => CachedObject | undefined;
-  /** A stored object, decoded, in the version that the verbs work on; a fresh copy. */
-  readonly decode: (object: CachedObject) => KubernetesObject | Promise<KubernetesObject>;
+  /**
+   * A stored object, decoded, in the version that the verbs work on; a fresh copy. `isSparse` says that few of
+   * its fields will be read, and changes only the cost.
+   */
+  readonly decode: (object: CachedObject, isSparse?: boolean) => KubernetesObject | Promise<KubernetesObject>;
   /**
    * Encodes an object of that version for the store, without changing it: as protobuf if that is asked for
    * and the resource can be stored so, else as JSON.

@@ -20,6 +20,7 @@ import { formatMicroseconds, formatSeconds, parseInstant } from "../decode/time-
 import * as plan from "../decode/type-plan.ts";
 import { FIELDS_V1, RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { badProtobuf, ForwardReader } from "./forward-reader.ts";
+import { defineLazily, LazyField } from "./lazy-fields.ts";
 import {
   DELIMITED,
   type ProtoField,
@@ -32,6 +33,7 @@ import {
 
 /** Bound: messages nested deeper than this are rejected (only JSONSchemaProps can nest at all). */
 const DEPTH_MAX = 1000;
+const LAZY_BYTES_MIN = 192;
 const TAG_1_BYTES = 0x0a;
 /** From the year 1970 to the year 9999. */
 const USUAL_SECONDS_MAX = 253_402_300_799;
@@ -53,16 +55,16 @@ export function decodeMessage(
 /** Decodes values at the position of its reader. */
 export class MessageDecoder {
   readonly #reader: ForwardReader;
-  readonly #skipped: ProtoField | undefined;
+  readonly #isLazy: boolean;
   /** The fields that have been read of each open struct, in JSON's order. */
-  readonly #values: (JsonValue | undefined)[] = [];
+  readonly #values: (JsonValue | LazyField | undefined)[] = [];
   #top = 0;
   #depth = 0;
 
-  /** The field `skipped` is left out wherever it occurs. */
-  constructor(reader: ForwardReader, skipped?: ProtoField) {
+  /** `isLazy`: large fields become lazy ones. Only for a message that `encodeMessage` wrote. */
+  constructor(reader: ForwardReader, isLazy = false) {
     this.#reader = reader;
-    this.#skipped = skipped;
+    this.#isLazy = isLazy;
   }
 
   /** The struct that ends at `end`. */
@@ -81,7 +83,8 @@ export class MessageDecoder {
         if (field.always) out[field.name] = field.zero();
       } else if (typeof value !== "object") {
         if (value || !field.omitsZero) out[field.name] = value;
-      } else if (field.code === plan.MAP) out[field.name] = inKeyOrder(value as JsonObject);
+      } else if (value instanceof LazyField) defineLazily(out, field.name, value);
+      else if (field.code === plan.MAP) out[field.name] = inKeyOrder(value as JsonObject);
       else if (!field.omitsZero || (value as JsonValue[]).length > 0) out[field.name] = value;
     }
     this.#top = base;
@@ -96,7 +99,7 @@ export class MessageDecoder {
     this.#top = field.index + 1;
     this.#values[field.index] = undefined;
     this.#readFields({ entries: [field], byNumber }, end, 0);
-    const value = this.#values[field.index] ?? undefined;
+    const value = (this.#values[field.index] as JsonValue | undefined) ?? undefined;
     if (value === undefined) return field.plan.always ? field.plan.zero() : undefined;
     return value || !field.plan.omitsZero ? value : undefined;
   }
@@ -104,17 +107,37 @@ export class MessageDecoder {
   #readFields({ byNumber }: ProtoMessage, end: number, base: number): void {
     const reader = this.#reader;
     while (reader.at < end) {
+      const start = reader.at;
       const tag = reader.unsigned(end);
       const number = tag >>> 3;
       const entry = number < byNumber.length ? byNumber[number] : undefined;
-      if (entry === undefined || entry === this.#skipped) reader.skip(tag & 7, end);
+      if (entry === undefined) reader.skip(tag & 7, end);
       else if (entry.embedded !== undefined) {
         if (tag !== entry.tag) throw wrongWire(tag, "");
         this.#readFields(entry.embedded, reader.endOfValue(end), base);
-      } else if (entry.isRepeated) this.#readItem(entry, tag, end, base + entry.index);
+      } else if (this.#isLazy && this.#defer(entry, start, end, base + entry.index)) continue;
+      else if (entry.isRepeated) this.#readItem(entry, tag, end, base + entry.index);
       else if (tag === entry.tag) this.#values[base + entry.index] = this.#value(entry.value, end);
       else throw wrongWire(tag, entry.plan.name);
     }
+  }
+
+  /** Makes a lazy field of the one whose first tag is at `start`, if it is large. */
+  #defer(field: ProtoField, start: number, end: number, slot: number): boolean {
+    const { code } = field.value.elem ?? field.value;
+    // The outermost call is that of a lazy field which is being read.
+    if (this.#depth === 0 || this.#values[slot] !== undefined) return false;
+    if (code !== plan.STRUCT && code !== plan.RAW) return false;
+    const reader = this.#reader;
+    const resume = reader.at;
+    const until = reader.endOfRun(field.tag, end);
+    const isLarge = until - start >= LAZY_BYTES_MIN;
+    reader.at = isLarge ? until : resume;
+    if (!isLarge) return false;
+    this.#values[slot] = new LazyField(reader.between(start, until), (bytes) =>
+      new MessageDecoder(new ForwardReader(bytes), true).field(field, bytes.length),
+    );
+    return true;
   }
 
   #readItem(field: ProtoField, tag: number, end: number, slot: number): void {

@@ -15,6 +15,7 @@ import { parseInstant } from "../decode/time-text.ts";
 import * as plan from "../decode/type-plan.ts";
 import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { BackwardWriter } from "./backward-writer.ts";
+import { hasLazyFields, untouchedField } from "./lazy-fields.ts";
 import {
   type ProtoField,
   type ProtoMessage,
@@ -39,15 +40,18 @@ export function encodeMessage(type: TypeTable, object: JsonObject, resolve: plan
 }
 
 /** The fields of each open struct, in JSON's order. An object has far fewer keys than its type has fields. */
-const values: (JsonValue | undefined)[] = [];
+const values: (JsonValue | Buffer | undefined)[] = [];
 
 /** Writes the fields of a struct; `base` is where the structs around it end in `values`. */
 export function writeStruct(writer: BackwardWriter, struct: ProtoPlan, object: JsonObject, base = 0): void {
   const top = base + struct.fields.length;
   for (let i = base; i < top; i++) values[i] = undefined;
+  const isLazy = hasLazyFields(object);
   for (const name in object) {
     const field = struct.byName.get(name);
-    if (field !== undefined) values[base + field.index] = object[name] ?? undefined;
+    if (field === undefined) continue;
+    const bytes = isLazy ? untouchedField(object, name)?.bytes : undefined;
+    values[base + field.index] = bytes ?? object[name] ?? undefined;
   }
   writeFields(writer, struct.message, base, top);
 }
@@ -65,7 +69,8 @@ function writeFields(writer: BackwardWriter, { entries }: ProtoMessage, base: nu
     const value = values[base + entry.index];
     if (value === undefined && !entry.isAlwaysWritten) continue;
     values[base + entry.index] = undefined;
-    if (!entry.isRepeated) {
+    if (value instanceof Uint8Array) writer.raw(value);
+    else if (!entry.isRepeated) {
       writeValue(writer, entry.value, value, top);
       writer.unsigned(entry.tag);
     } else if (entry.value.code === plan.MAP) writeMap(writer, entry, value as JsonObject, top);

@@ -127,6 +127,21 @@ export class ForwardReader {
     return false;
   }
 
+  /** From behind a tag: the end of its value, and of those that follow it with the same tag. */
+  endOfRun(tag: number, end: number): number {
+    let until: number;
+    do {
+      this.skip(tag & 7, end);
+      until = this.at;
+    } while (this.at < end && this.unsigned(end) === tag);
+    return until;
+  }
+
+  /** Shared with the input. */
+  between(start: number, end: number): Buffer {
+    return this.#buffer.subarray(start, end);
+  }
+
   /** Passes over a value of a field that is unknown. */
   skip(wire: number, end: number): void {
     if (wire === VARINT) while (this.#byte(end) >= 0x80);

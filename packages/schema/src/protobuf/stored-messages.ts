@@ -14,6 +14,7 @@ import { MessageDecoder } from "./decode-message.ts";
 import { writeStruct } from "./encode-message.ts";
 import { envelopeNames, writeVarint } from "./envelope.ts";
 import { ForwardReader } from "./forward-reader.ts";
+import { shallowCopy } from "./lazy-fields.ts";
 import { messageJson } from "./message-json.ts";
 import { type ProtoField, type ProtoPlan, protoPlanOf } from "./proto-plan.ts";
 
@@ -56,9 +57,12 @@ export class StoredMessages {
 
   /** The value to store. resourceVersion and selfLink are left out; `object` is not changed. */
   encode(object: KubernetesObject): Buffer {
-    const metadata = { ...object.metadata, resourceVersion: undefined, selfLink: undefined };
+    const stored = shallowCopy(object);
+    stored.metadata = shallowCopy(object.metadata);
+    stored.metadata.resourceVersion = undefined;
+    if (stored.metadata.selfLink !== undefined) stored.metadata.selfLink = undefined;
     const writer = new BackwardWriter();
-    writeStruct(writer, this.#plan, { ...object, metadata } as unknown as JsonObject);
+    writeStruct(writer, this.#plan, stored as unknown as JsonObject);
     writer.unsigned(writer.length);
     writer.byte(TAG_MESSAGE);
     writer.raw(this.#names);
@@ -97,10 +101,9 @@ export class StoredMessages {
     return out;
   }
 
-  /** A fresh object, without the field at `skipped` if that is given. */
-  decode(message: Buffer, skipped?: string): KubernetesObject {
-    const field = skipped === undefined ? undefined : this.#fieldsAlong(skipped).at(-1);
-    const decoder = new MessageDecoder(new ForwardReader(message), field);
+  /** A fresh object; see `lazy-fields.ts` for `isLazy`. */
+  decode(message: Buffer, isLazy = false): KubernetesObject {
+    const decoder = new MessageDecoder(new ForwardReader(message), isLazy);
     const object = { kind: this.#kind, apiVersion: this.#apiVersion };
     return decoder.struct(this.#plan, message.length, object) as unknown as KubernetesObject;
   }
@@ -134,13 +137,7 @@ export class StoredMessages {
     }
     const end = enter(reader, fields, fields.length - 1);
     if (last === undefined || end < 0 || !reader.seek(last.tag, end)) return undefined;
-    const start = reader.at;
-    let until: number;
-    do {
-      reader.skip(last.tag & 7, end);
-      until = reader.at;
-    } while (reader.at < end && reader.unsigned(end) === last.tag);
-    return message.subarray(start, until);
+    return message.subarray(reader.at, reader.endOfRun(last.tag, end));
   }
 
   /** Undefined for the names that the type does not have. */

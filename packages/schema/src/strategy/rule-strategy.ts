@@ -98,7 +98,9 @@ export class RuleStrategy implements KindStrategy {
   prepareForUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
     setOrDelete(next.metadata, "generation", current.metadata.generation);
     const { subresource } = context;
-    const { dropDisabledFields, dropsAfterGeneration } = this.#rules;
+    const { dropsAfterGeneration } = this.#rules;
+    // A binding brings no fields of the client's.
+    const dropDisabledFields = subresource === "binding" ? undefined : this.#rules.dropDisabledFields;
     if (!dropsAfterGeneration) dropDisabledFields?.(next, current, context);
     if (subresource === "" || subresource === "scale") this.#prepareMain(next, current, context);
     else if (subresource === "status") this.#prepareStatus(next, current, context);

@@ -1,5 +1,5 @@
 /** PodTopologyLabels: pods are labelled with the zone and region of the node that they run on. */
-import { stringIn, stringMapIn } from "@quorate/object";
+import { stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 
@@ -28,7 +28,7 @@ export class PodTopologyLabels implements AdmissionPlugin {
 
   async #label(metadata: { labels?: Record<string, string> }, node: string): Promise<void> {
     const found = await this.#objects.findCached("", "nodes", "", node);
-    const labels = stringMapIn(found?.decode().metadata, "labels");
+    const labels = found?.metadataValue("labels") ?? {};
     const own = LABELS.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key]!]);
     if (own.length > 0) metadata.labels = { ...metadata.labels, ...Object.fromEntries(own) };
   }

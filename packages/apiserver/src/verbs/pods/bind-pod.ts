@@ -55,6 +55,7 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
       name,
       (pod) => assign(pod as KubernetesObject, binding, api.clock.wallMs(), api.schema.gates),
       context,
+      { isSparse: true },
     );
   sendSuccess(request, media);
 }

@@ -4,7 +4,7 @@
  * nothing.
  */
 import type { Clock, Log } from "@quorate/base";
-import { type KubernetesObject, objectIn, stringIn } from "@quorate/object";
+import { objectIn, stringIn } from "@quorate/object";
 import { IndexInformer, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { NodeReferences } from "./node-references.ts";
 import { referencesOfPod } from "./pod-references.ts";
@@ -12,53 +12,60 @@ import { secretsOfVolume } from "./volume-secrets.ts";
 
 const MIRROR = "kubernetes.io/config.mirror";
 
+/** All of a pod that `targetsOf` reads and that can change. */
+const POD_PATHS = [
+  "spec",
+  "metadata.annotations",
+  "status.resourceClaimStatuses",
+  "status.extendedResourceClaimStatus",
+];
+
 interface Part {
   readonly group: string;
   readonly resource: string;
-  /** All that `set` reads and that can change; `spec` if absent. */
-  readonly paths?: readonly string[];
-  /** It counts only once `spec.nodeName` is set. */
-  readonly isPlaced?: boolean;
-  readonly set: (references: NodeReferences, key: string, object: KubernetesObject) => void;
+  readonly set: (
+    references: NodeReferences,
+    key: string,
+    object: StoredObject,
+    previous?: StoredObject,
+  ) => void;
   readonly remove?: (references: NodeReferences, key: string) => void;
+}
+
+function place(references: NodeReferences, key: string, object: StoredObject, read?: () => string[]): void {
+  const node = object.valueAt("spec.nodeName");
+  // It may have replaced an object of its name while the watch was disconnected.
+  if (typeof node !== "string" || node === "") references.removeSource(key);
+  else references.setSource(key, node, read);
 }
 
 /** An object that names its node, and refers to nothing else. */
 function placed(group: string, resource: string): Part {
-  return {
-    group,
-    resource,
-    isPlaced: true,
-    set: (references, key, { spec }) => references.setSource(key, stringIn(spec, "nodeName"), [key]),
-  };
+  return { group, resource, set: (references, key, object) => place(references, key, object) };
+}
+
+function targetsOf(stored: StoredObject): string[] {
+  const pod = stored.decodeSparsely();
+  // Safety: nodes create mirror pods themselves, and must not gain permissions through them.
+  if (pod.metadata.annotations?.[MIRROR] !== undefined) return [];
+  return referencesOfPod(pod).map((reference) => reference.replace("/", () => `/${stored.namespace}/`));
 }
 
 const PARTS: readonly Part[] = [
   {
     group: "",
     resource: "pods",
-    paths: [
-      "spec",
-      "metadata.annotations",
-      "status.resourceClaimStatuses",
-      "status.extendedResourceClaimStatus",
-    ],
-    isPlaced: true,
-    set: (references, key, pod) => {
-      const node = stringIn(pod.spec, "nodeName");
-      // Safety: nodes create mirror pods themselves, and must not gain permissions through them.
-      const isMirror = pod.metadata.annotations?.[MIRROR] !== undefined;
-      const inNamespace = (reference: string): string => {
-        const slash = reference.indexOf("/");
-        return `${reference.slice(0, slash)}/${pod.metadata.namespace}${reference.slice(slash)}`;
-      };
-      references.setSource(key, node, [key, ...(isMirror ? [] : referencesOfPod(pod).map(inNamespace))]);
+    set: (references, key, pod, previous) => {
+      const isRead = previous !== undefined && references.isRead(key);
+      if (isRead && POD_PATHS.every((path) => isUnchanged(pod, previous, path))) return;
+      place(references, key, pod, () => targetsOf(pod));
     },
   },
   {
     group: "",
     resource: "persistentvolumes",
-    set: (references, key, volume) => {
+    set: (references, key, stored) => {
+      const volume = stored.decodeSparsely();
       const claim = objectIn(volume.spec, "claimRef");
       if (stringIn(claim, "name") === "") return references.removeVolume(key);
       const claimKey = `persistentvolumeclaims/${stringIn(claim, "namespace")}/${stringIn(claim, "name")}`;
@@ -108,18 +115,13 @@ export class NodeReferenceInformer {
     return this.#references;
   }
 
-  #follow({ group, resource, set, remove, paths = ["spec"], isPlaced }: Part): IndexInformer {
+  #follow({ group, resource, set, remove }: Part): IndexInformer {
     const references = this.#references;
     const keyOf = (name: string): string => `${resource}/${name}`;
     return new IndexInformer(
       { store: this.#stores.store(group, resource), clock: this.#clock, log: this.#log },
       {
-        set: (name, object, previous) => {
-          if (previous && paths.every((path) => isUnchanged(object, previous, path))) return;
-          if (!isPlaced || object.valueAt("spec.nodeName")) {
-            set(references, keyOf(name), object.decodeWithoutManagedFields());
-          } else references.removeSource(keyOf(name));
-        },
+        set: (name, object, previous) => set(references, keyOf(name), object, previous),
         remove: (name) => (remove ?? removeSource)(references, keyOf(name)),
       },
     );

@@ -13,46 +13,62 @@ interface Volume {
   readonly secrets: readonly string[];
 }
 
+/** Something on a node: a pod, an attachment, ... */
 interface Source {
-  readonly node: string;
-  readonly targets: readonly string[];
+  readonly node: Node;
+  /** What it refers to, or the function that finds that out. */
+  targets: readonly string[] | ReadTargets;
 }
 
-/** Keys are `resource/namespace/name`. */
+type ReadTargets = () => readonly string[];
+
+interface Node {
+  readonly name: string;
+  sources: number;
+  /** By target: how many of the sources that have been read refer to it. */
+  readonly counts: Map<string, number>;
+  readonly unread: Set<Source>;
+}
+
+const NO_TARGETS: readonly string[] = [];
+
+/**
+ * Keys are `resource/namespace/name`. A pod is decoded only when its node asks for something that the pods
+ * read so far don't explain, so neither a start nor a binding pays for it.
+ */
 export class NodeReferences {
   readonly #sources = new Map<string, Source>();
-  /** By target: how many sources on each node refer to it. */
-  readonly #nodes = new Map<string, Map<string, number>>();
+  readonly #nodes = new Map<string, Node>();
   readonly #volumes = new Map<string, Volume>();
   readonly #volumesBySecret = new Map<string, Set<string>>();
 
-  /** Something on a node (a pod, an attachment, ...) with all that it refers to, itself included. */
-  setSource(key: string, node: string, targets: readonly string[]): void {
-    const former = this.#sources.get(key);
-    if (former?.node === node && isSameList(former.targets, targets)) return;
+  /** Something on a node, which may read it and all that it refers to. */
+  setSource(key: string, nodeName: string, read?: ReadTargets): void {
     this.removeSource(key);
-    this.#sources.set(key, { node, targets });
-    for (const target of targets) {
-      let nodes = this.#nodes.get(target);
-      if (nodes === undefined) {
-        nodes = new Map();
-        this.#nodes.set(target, nodes);
-      }
-      nodes.set(node, (nodes.get(node) ?? 0) + 1);
+    let node = this.#nodes.get(nodeName);
+    if (node === undefined) {
+      node = { name: nodeName, sources: 0, counts: new Map(), unread: new Set() };
+      this.#nodes.set(nodeName, node);
     }
+    const source = { node, targets: read ?? NO_TARGETS };
+    node.sources++;
+    if (read) node.unread.add(source);
+    this.#sources.set(key, source);
+  }
+
+  /** Whether the references of a source have been read. */
+  isRead(key: string): boolean {
+    return typeof this.#sources.get(key)?.targets === "object";
   }
 
   removeSource(key: string): void {
     const source = this.#sources.get(key);
     if (source === undefined) return;
     this.#sources.delete(key);
-    for (const target of source.targets) {
-      const nodes = this.#nodes.get(target)!;
-      const count = nodes.get(source.node)! - 1;
-      if (count > 0) nodes.set(source.node, count);
-      else nodes.delete(source.node);
-      if (nodes.size === 0) this.#nodes.delete(target);
-    }
+    const { node, targets } = source;
+    if (--node.sources === 0) this.#nodes.delete(node.name);
+    if (typeof targets === "function") node.unread.delete(source);
+    else count(node, targets, -1);
   }
 
   /** A persistent volume that is bound to a claim, with the secrets to mount it. */
@@ -75,16 +91,33 @@ export class NodeReferences {
     this.#volumes.delete(key);
   }
 
-  /** Whether something on the node refers to the object, directly or through a volume. */
-  reaches(node: string, target: string): boolean {
-    if (this.#nodes.get(target)?.has(node)) return true;
+  /** Whether something on the node is the object or refers to it, directly or through a volume. */
+  reaches(nodeName: string, target: string): boolean {
+    const node = this.#nodes.get(nodeName);
+    if (node === undefined) return false;
+    if (this.#sources.get(target)?.node === node || this.#refersTo(node, target)) return true;
+    for (const source of node.unread) {
+      source.targets = (source.targets as ReadTargets)();
+      node.unread.delete(source);
+      count(node, source.targets, 1);
+      if (this.#refersTo(node, target)) return true;
+    }
+    return false;
+  }
+
+  #refersTo(node: Node, target: string): boolean {
+    if (node.counts.has(target)) return true;
     const volume = this.#volumes.get(target);
-    if (volume !== undefined) return this.#nodes.get(volume.claim)?.has(node) ?? false;
-    for (const key of this.#volumesBySecret.get(target) ?? []) if (this.reaches(node, key)) return true;
+    if (volume !== undefined) return node.counts.has(volume.claim);
+    for (const key of this.#volumesBySecret.get(target) ?? []) if (this.#refersTo(node, key)) return true;
     return false;
   }
 }
 
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((one, index) => one === b[index]);
+function count({ counts }: Node, targets: readonly string[], by: number): void {
+  for (const target of targets) {
+    const sum = (counts.get(target) ?? 0) + by;
+    if (sum > 0) counts.set(target, sum);
+    else counts.delete(target);
+  }
 }
