@@ -30,6 +30,8 @@ const FLAGS = [
   `--enable-admission-plugins=${PLUGINS.join()}`,
   "--feature-gates=CBORServingAndStorage=true",
   "--etcd-compaction-interval=10s",
+  // The ResourceQuota scenario requests more than its quota allows.
+  "--controllers=*,-resourcequota-controller",
 ];
 
 /** The status of a response and the start of its body. */

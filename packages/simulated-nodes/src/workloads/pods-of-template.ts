@@ -1,11 +1,11 @@
 /** Pod helpers of the workload controllers: creation from a template, readiness and deletion order. */
 import { createHash } from "node:crypto";
 import {
+  canonicalJson,
   type JsonObject,
   type KubernetesObject,
   numberIn,
   objectIn,
-  objectJson,
   objectsIn,
   stringIn,
 } from "@quorate/object";
@@ -17,7 +17,7 @@ const HASH_LENGTH = 10;
 
 /** The hash of a pod template, for names and labels. */
 export function templateHash(template: JsonObject): string {
-  const digest = createHash("sha256").update(objectJson(template)).digest();
+  const digest = createHash("sha256").update(canonicalJson(template)).digest();
   return Array.from({ length: HASH_LENGTH }, (_, at) => ALPHABET[digest[at]! % ALPHABET.length]).join("");
 }
 
