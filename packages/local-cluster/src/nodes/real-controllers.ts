@@ -89,7 +89,7 @@ async function throwIfFailed({ name, failure, logFile }: Component): Promise<voi
   throw new CodedError("BAD_FLAGS", `real controllers: ${name} ${failure}\n${lines.join("\n")}`.trimEnd());
 }
 
-/** Resolves once both hold their Leases and the nodes are schedulable. Rejects with BAD_FLAGS if one can't run. */
+/** Resolves once both lead and the nodes are schedulable. Rejects with BAD_FLAGS if one cannot run. */
 export async function startRealControllers(
   options: RealControllersOptions,
 ): Promise<{ stop(): Promise<void> }> {

@@ -22,7 +22,7 @@ export class EventWriter {
     this.#post(`${Date.now().toString(16)}${(count++).toString(16)}`, object, { type, reason, message });
   }
 
-  /** A warning for retry loops: the Event's name depends on the object and the reason, so repeats conflict. */
+  /** A warning for retry loops: its name depends on the object and the reason, so repeats conflict. */
   writeOnce(object: KubernetesObject, reason: string, message: string): void {
     const suffix = createHash("sha256").update(`${object.metadata.uid} ${reason}`).digest("hex").slice(0, 16);
     this.#post(suffix, object, { type: "Warning", reason, message });

@@ -205,7 +205,7 @@ export function hasCondition({ status }: KubernetesObject, type: string): boolea
   );
 }
 
-/** Whether validation or admission rejected a write. Compat: a terminating namespace is not worth reporting. */
+/** Whether validation or admission rejected a write. A terminating namespace does not count. */
 export function isRejection(error: unknown): error is ApiError {
   if (!(error instanceof ApiError) || error.message.includes("because it is being terminated")) return false;
   return [400, 403, 422, 500].includes(error.code);

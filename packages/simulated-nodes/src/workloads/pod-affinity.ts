@@ -1,4 +1,4 @@
-/** The scheduler's filter for required pod affinity and anti-affinity, as kube-scheduler's InterPodAffinity. */
+/** The filter for required pod affinity and anti-affinity, as kube-scheduler's InterPodAffinity. */
 import {
   fieldOf,
   hasField,

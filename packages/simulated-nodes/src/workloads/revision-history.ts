@@ -1,4 +1,4 @@
-/** The ControllerRevisions of StatefulSets and DaemonSets, which `kubectl rollout history` and `undo` read. */
+/** The ControllerRevisions of StatefulSets and DaemonSets, for `kubectl rollout history` and `undo`. */
 import { hasField, type JsonObject, type KubernetesObject, numberIn, objectIn } from "@quorate/object";
 import type { ObjectCache } from "./object-cache.ts";
 import { referenceTo, templateHash } from "./pods-of-template.ts";

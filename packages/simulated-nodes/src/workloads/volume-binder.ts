@@ -185,7 +185,7 @@ export class VolumeBinder {
   }
 }
 
-/** Beside kube-controller-manager, which binds: only creates and deletes volumes, as a CSI provisioner does. */
+/** Beside kube-controller-manager, which binds: only creates and deletes volumes, like a CSI driver. */
 export function externalProvisioner(
   claims: ObjectCache,
   volumes: ObjectCache,
