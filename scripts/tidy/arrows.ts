@@ -146,6 +146,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
     "kinds",
     "registry",
     "client",
+    "auth",
     "types:apiserver",
     "simulated-nodes",
     "cluster-pki",

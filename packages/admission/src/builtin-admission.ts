@@ -26,6 +26,7 @@ import type { ManifestSources } from "./manifests/static-manifests.ts";
 import { chosenPlugins, type PluginName } from "./plugin-names.ts";
 import { AlwaysDeny, Idle } from "./plugins/always.ts";
 import { CertificateApproval } from "./plugins/certificates/certificate-approval.ts";
+import { CertificateRecordProtection } from "./plugins/certificates/certificate-record-protection.ts";
 import { CertificateSigning } from "./plugins/certificates/certificate-signing.ts";
 import { CertificateSubjectRestriction } from "./plugins/certificates/certificate-subject-restriction.ts";
 import { ClusterTrustBundleAttest } from "./plugins/certificates/cluster-trust-bundle-attest.ts";
@@ -115,10 +116,11 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   const access = schema && new ParameterAccess(authorizer, schema, new ObjectLookup(stores));
   const claims = new ClaimAccess(authorizer, new ObjectLookup(stores), gates);
   const signing = new PodCertificateSigning(authorizer);
+  const records = new CertificateRecordProtection(authorizer);
   const escalation = rbac && new RoleEscalation(rbac, authorizer);
   const privileges = options.allowsPrivileged === false ? new DenyPrivileged() : undefined;
   return new AdmissionChain(
-    [privileges, access, claims, signing, ...plugins, escalation].filter((one) => one !== undefined),
+    [privileges, access, claims, signing, ...plugins, escalation, records].filter((one) => one !== undefined),
   );
 }
 

@@ -4,7 +4,13 @@
 
 import type { Admission } from "@quorate/admission";
 import type { Audit } from "@quorate/audit";
-import type { Authenticator, Authorizer, RequestHeaderSettings, ServiceAccountTokens } from "@quorate/auth";
+import type {
+  Authenticator,
+  Authorizer,
+  RequestHeaderSettings,
+  Revocations,
+  ServiceAccountTokens,
+} from "@quorate/auth";
 import type { Clock, Log, Random } from "@quorate/base";
 import type { MetricsSnapshot } from "@quorate/metrics/merge";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
@@ -59,6 +65,8 @@ export interface ApiServerOptions {
   readonly schema: SchemaRegistry;
   readonly stores: ObjectStores;
   readonly authenticator: Authenticator;
+  /** The revoked client certificates; absent: none. */
+  readonly revocations?: Revocations;
   /** The identity headers of front proxies; they are never forwarded. */
   readonly requestHeaders?: RequestHeaderSettings;
   readonly authorizer: Authorizer;

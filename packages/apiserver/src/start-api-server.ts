@@ -87,7 +87,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const activity = new ActivityFilter(clock);
   const collectActivity = options.collectActivity ?? (() => Promise.resolve(activity.look()));
   const connections = new ConnectionTimes(clock);
-  const certificates = new ConnectionCertificates(options.tls);
+  const certificates = new ConnectionCertificates(options.tls, options.revocations);
   const flows = await startFlows({ stores: options.stores, clock, log, registry, limits });
   const ownFlows = () => flows && flowView(flows.control, clock);
   const collectFlows =

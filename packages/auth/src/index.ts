@@ -86,6 +86,7 @@ export { missingPermissions } from "./authorization/rbac/rule-cover.ts";
 export { SuperuserAuthorizer } from "./authorization/superuser-authorizer.ts";
 export { impersonate, impersonatedOn } from "./impersonation/impersonation.ts";
 export { impersonates, readWantedUser } from "./impersonation/wanted-user.ts";
+export { RevocationInformer, type Revocations } from "./revocation/revocation-informer.ts";
 export { openServiceAccountTokens } from "./tokens/open-tokens.ts";
 export type { ServiceAccountClaims, TokenBindings, TokenReference } from "./tokens/service-account-claims.ts";
 export {

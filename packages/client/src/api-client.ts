@@ -69,6 +69,11 @@ export class ApiClient {
     return this.#urls[this.#at]!;
   }
 
+  /** The client certificate in use as PEM, also an exec plugin's once it has run; "" without one. */
+  get certificate(): string {
+    return String(this.#transport.credentials.current.cert ?? "");
+  }
+
   /** Resolves before the body is read. Rejects with an ApiError, or with the last connection error. */
   async open(method: string, path: string, object?: unknown, contentType?: string): Promise<IncomingMessage> {
     const body = object === undefined ? undefined : objectJson(object);

@@ -21,8 +21,11 @@ export interface UserKubeconfigOptions {
 /** Where `quorate cluster`, `serve` and `certs` store the CA key, relative to the kubeconfig. */
 const CA_FOLDERS = ["pki", "authorities"];
 
-/** Throws NO_AUTHORITY without the CA key, and BAD_FLAGS if the kubeconfig names no members. */
-export async function writeUserKubeconfig(options: UserKubeconfigOptions): Promise<void> {
+/**
+ * Resolves with the new certificate as PEM. Throws NO_AUTHORITY without the CA key, and BAD_FLAGS if the
+ * kubeconfig names no members.
+ */
+export async function writeUserKubeconfig(options: UserKubeconfigOptions): Promise<string> {
   const { kubeconfig, user, groups, file } = options;
   const authority = await readClusterCa(dirname(kubeconfig));
   const members = await readKubeconfigMembers(kubeconfig);
@@ -34,6 +37,7 @@ export async function writeUserKubeconfig(options: UserKubeconfigOptions): Promi
   const request = { commonName: user, organizations: groups, hosts: [], usages: ["clientAuth"] } as const;
   const credentials = await issueCertificate(authority, request);
   await writeKubeconfig({ file, authority: authority.certificate, admin: credentials, user, members });
+  return credentials.certificate;
 }
 
 /** The cluster's CA with its key; throws NO_AUTHORITY if it is not in the kubeconfig's folder. */

@@ -98,6 +98,7 @@ class RequestCredentials implements Credentials {
   readonly certificate: PresentedCertificate["certificate"];
   readonly proxyCertificate: PresentedCertificate["proxyCertificate"];
   readonly isCertificateUnknown: boolean;
+  readonly isCertificateRevoked: boolean | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly path: string;
   readonly #exchange: Exchange;
@@ -106,6 +107,7 @@ class RequestCredentials implements Credentials {
     this.certificate = shown.certificate;
     this.proxyCertificate = shown.proxyCertificate;
     this.isCertificateUnknown = shown.isCertificateUnknown;
+    this.isCertificateRevoked = shown.isCertificateRevoked;
     this.headers =
       exchange.request.upgradesTo === "websocket" ? withToken(exchange.headers) : exchange.headers;
     this.path = exchange.path;

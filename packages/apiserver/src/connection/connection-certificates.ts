@@ -1,12 +1,14 @@
 /**
  * Caches each connection's client certificate from its first request until it closes or the client CAs
- * change.
+ * change. Revocation is checked at that first request and whenever the revocations change, never per request.
  */
+import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import {
   CaBundle,
   type CertifiedSocket,
   type PresentedCertificate,
+  type Revocations,
   readPresentedCertificate,
   type TrustedCaBundles,
 } from "@quorate/auth";
@@ -18,13 +20,23 @@ const NONE: PresentedCertificate = {
   proxyCertificate: undefined,
   isCertificateUnknown: false,
 };
+const REVOKED: PresentedCertificate = { ...NONE, isCertificateRevoked: true };
 
 /** Reads the certificate of a connection once; forgotten with the connection. */
 export class ConnectionCertificates {
   #known = new WeakMap<object, PresentedCertificate>();
   #cas: TrustedCaBundles;
+  readonly #revocations: Revocations | undefined;
+  /** The open connections whose certificate was accepted. */
+  readonly #accepted = new Map<Duplex, PresentedCertificate>();
 
-  constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">) {
+  constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">, revocations?: Revocations) {
+    this.#revocations = revocations;
+    // Closing the connection also ends its watches, logs, exec sessions and proxied requests.
+    revocations?.onChange(() => {
+      this.#known = new WeakMap();
+      for (const [socket, presented] of this.#accepted) if (this.#isRevoked(presented)) socket.destroy();
+    });
     this.#cas = readCaBundle(tls, tls.proxyCa === undefined);
   }
 
@@ -35,6 +47,8 @@ export class ConnectionCertificates {
       // A closed connection has no certificate any more; its requests get no response either.
       if (socket.destroyed) return NONE;
       known = readPresentedCertificate(socket as TLSSocket as CertifiedSocket, this.#cas);
+      if (this.#isRevoked(known)) known = REVOKED;
+      else if (known.certificate ?? known.proxyCertificate) this.#track(socket, known);
       this.#known.set(socket, known);
     }
     return known;
@@ -44,6 +58,16 @@ export class ConnectionCertificates {
   renew(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">): void {
     this.#cas = readCaBundle(tls, false);
     this.#known = new WeakMap();
+  }
+
+  #isRevoked({ certificate, proxyCertificate }: PresentedCertificate): boolean {
+    const presented = certificate ?? proxyCertificate;
+    return presented !== undefined && this.#revocations?.isRevoked(presented) === true;
+  }
+
+  #track(socket: Duplex, presented: PresentedCertificate): void {
+    if (!this.#accepted.has(socket)) socket.once("close", () => this.#accepted.delete(socket));
+    this.#accepted.set(socket, presented);
   }
 }
 

@@ -16,6 +16,8 @@ export interface ClientCertificate {
   readonly uid: string;
   /** Lower-case hex of the certificate's SHA-256. */
   readonly sha256: string;
+  /** Upper-case hex. */
+  readonly serial?: string;
   /** Milliseconds since the epoch. */
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -44,6 +46,8 @@ export interface Credentials {
   readonly proxyCertificate?: ClientCertificate | undefined;
   /** There is a certificate, and no trusted CA verifies it. */
   readonly isCertificateUnknown?: boolean;
+  /** There is a certificate, and it is revoked. */
+  readonly isCertificateRevoked?: boolean | undefined;
   readonly headers: IncomingHttpHeaders;
   /** The values of a header as they were sent; the joined ones are split if it is absent. */
   valuesOf?(name: string): readonly string[];

@@ -40,6 +40,7 @@ export class CertificateAuthenticator implements Authenticator {
   authenticate(credentials: Credentials): UserInfo | undefined {
     const { certificate } = credentials;
     if (certificate === undefined) {
+      if (credentials.isCertificateRevoked) throw new AuthenticationError("x509: certificate is revoked");
       if (!credentials.isCertificateUnknown && !credentials.proxyCertificate) return undefined;
       throw new AuthenticationError("x509: certificate signed by unknown authority");
     }

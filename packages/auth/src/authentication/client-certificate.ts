@@ -34,6 +34,8 @@ export interface PresentedCertificate {
   readonly proxyCertificate: ClientCertificate | undefined;
   /** There is one, and no trusted CA verifies it. */
   readonly isCertificateUnknown: boolean;
+  /** There is one, and it is revoked. */
+  readonly isCertificateRevoked?: boolean;
 }
 
 const NONE: PresentedCertificate = {
@@ -76,6 +78,7 @@ function describe(shown: DetailedPeerCertificate): ClientCertificate | undefined
     organizations: groupsOfCertificate(commonName, listOf(subject["O"]), shown.issuer?.CN),
     uid: uids[0] ?? "",
     sha256: shown.fingerprint256.replaceAll(":", "").toLowerCase(),
+    serial: shown.serialNumber,
     notBeforeMs: Date.parse(shown.valid_from),
     notAfterMs: Date.parse(shown.valid_to),
   };

@@ -23,8 +23,10 @@ import {
   openAuthorization,
   openServiceAccountTokens,
   RbacAuthorizer,
+  RevocationInformer,
   RoleInformer,
 } from "@quorate/auth";
+import { CERTIFICATE_RECORDS } from "@quorate/auth/certificate-records";
 import type { Clock, Log, Random } from "@quorate/base";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import type { RunningEncryption } from "@quorate/encryption";
@@ -134,6 +136,7 @@ export async function openApiServer(
   const { storeMetrics, collectMetrics, collectFlows, collectRequests, members } = dependencies;
   const state: ApiServerState = { isBootstrapped: false, isStopping: false };
   const roles = new RoleInformer(stores, clock, log);
+  const revocations = new RevocationInformer(stores, clock, log);
   const rbac = new RbacAuthorizer(roles);
   const references = new NodeReferenceInformer(stores, clock, log);
   const authorizer = openAuthorization(settings.access?.authorization ?? DEFAULT_AUTHORIZATION, {
@@ -154,13 +157,15 @@ export async function openApiServer(
     authenticators.close();
     tokens?.close();
     roles.stop();
+    revocations.stop();
     references.stop();
     admission.stop?.();
     authorizer.close();
     closed ??= Promise.all([audit?.close(), tracer?.close()]).then(() => undefined);
     return closed;
   };
-  await roles.ready();
+  // Safety: the port opens only after the revocations are known.
+  await Promise.all([roles.ready(), revocations.ready()]);
   const admission = await openAdmission(settings, dependencies, { authorizer, rbac });
   const authentication = settings.access?.authentication ?? {};
   const { requestHeader } = authentication;
@@ -169,6 +174,11 @@ export async function openApiServer(
   const authenticators = await openAuthenticationOf(settings, { stores, clock, log, tokens }, metrics);
   const page = settings.servesPage ? await import("../page/page-endpoints.ts") : undefined;
   const pageEndpoints = page?.pageEndpoints({ stores, clock, members }) ?? [];
+  const revocationStatus: HostEndpoint = {
+    method: "get",
+    path: CERTIFICATE_RECORDS.statusPath,
+    serve: () => ({ type: "application/json", body: JSON.stringify({ revision: revocations.revision }) }),
+  };
   const server = await startApiServer({
     listen: settings.listen,
     tls: settings.tls,
@@ -182,11 +192,12 @@ export async function openApiServer(
     schema,
     stores,
     authenticator: authenticators.authenticator,
+    revocations,
     requestHeaders: requestHeader,
     tokens,
     audit: audit?.audit,
     authorizer: page ? new OpenPaths(page.OPEN_PAGE_PATHS, authorizer) : authorizer,
-    endpoints: [...pageEndpoints, ...(dependencies.endpoints ?? [])],
+    endpoints: [...pageEndpoints, revocationStatus, ...(dependencies.endpoints ?? [])],
     admission,
     clock,
     random,
