@@ -31,6 +31,7 @@ export function admittedStores(stores: ObjectStores, admission: FindAdmission, u
     get revision() {
       return stores.revision;
     },
+    findRevisionAt: (wallMs) => stores.findRevisionAt(wallMs),
     ageMs: () => stores.ageMs(),
     latest: () => stores.latest(),
     image: () => stores.image(),

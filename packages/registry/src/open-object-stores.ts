@@ -140,6 +140,10 @@ class KvObjectStores implements ObjectStores {
     return this.#feed.revision;
   }
 
+  findRevisionAt(wallMs: number): number | undefined {
+    return this.#feed.findRevisionAt(wallMs);
+  }
+
   ageMs(): number {
     return this.#freshness.ageMs();
   }

@@ -224,6 +224,8 @@ export interface ObjectStores {
   count(resource: ResourceTable): Promise<number>;
   /** The revision up to which the caches have every change. */
   readonly revision: number;
+  /** The revision that the caches had at a time; undefined if that is before they were loaded. */
+  findRevisionAt(wallMs: number): number | undefined;
   /** How stale the caches may be, in milliseconds: 0 while the store responds. */
   ageMs(): number;
   /** Resolves once the caches have every write acknowledged before the call. */

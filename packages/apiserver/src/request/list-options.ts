@@ -6,6 +6,7 @@
 import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   badRequest,
+  expired,
   type FieldError,
   FieldSelector,
   forbidden,
@@ -16,7 +17,7 @@ import {
   parseFieldSelector,
   parseLabelSelector,
 } from "@quorate/object";
-import type { ListOptions, ReadPoint, WatchOptions } from "@quorate/registry";
+import type { ListOptions, ObjectStores, ReadPoint, WatchOptions } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { RequestQuery } from "./request-query.ts";
 
@@ -36,12 +37,13 @@ export function parseListOptions(
   query: RequestQuery,
   resource: ResourceTable,
   namespace: string,
+  past?: RevisionFinder,
 ): ListOptions {
   if (query.text === "") return { namespace };
   const limit = query.integer("limit");
   query.integer("timeoutSeconds");
   const next = query.text1("continue");
-  const asOf = parseAsOf(query);
+  const asOf = parseAsOf(query, past);
   const selection: Selection = {
     ...parseSelection(query, resource),
     ...(asOf !== "" && { resourceVersion: asOf, resourceVersionMatch: "Exact" }),
@@ -140,6 +142,8 @@ export function parseWatchOptions(
   };
 }
 
+type RevisionFinder = Pick<ObjectStores, "findRevisionAt">;
+
 /** resourceVersion of a get. */
 export function parseReadPoint(query: RequestQuery): ReadPoint | undefined {
   const asOf = parseAsOf(query);
@@ -152,12 +156,19 @@ export function parseReadPoint(query: RequestQuery): ReadPoint | undefined {
 
 /**
  * An extension: `asOf=<revision>` on a get or a list reads the state at exactly that revision; "" if absent.
+ * A list also takes an RFC 3339 time.
  */
-function parseAsOf(query: RequestQuery): string {
+function parseAsOf(query: RequestQuery, past?: RevisionFinder): string {
   const asOf = query.text1("asOf");
   if (asOf === "") return "";
   if (query.text1("resourceVersion") !== "" || query.text1("continue") !== "") {
     throw badRequest("asOf goes with neither resourceVersion nor continue: leave one of them out");
+  }
+  const wallMs = past && /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/.test(asOf) ? Date.parse(asOf) : Number.NaN;
+  if (!Number.isNaN(wallMs)) {
+    const revision = past?.findRevisionAt(wallMs);
+    if (revision === undefined) throw expired(`asOf: this server was started after ${asOf}`);
+    return String(revision);
   }
   checkResourceVersion(asOf);
   if (Number(asOf) === 0) throw badRequest("asOf must be a revision of the past, as resourceVersions are");

@@ -9,7 +9,7 @@ export async function listObjects(request: ResourceRequest): Promise<void> {
   const { exchange, codec } = request;
   const { representation } = request.api;
   const media = representation.negotiate(exchange, LIST_OFFER, codec);
-  const options = parseListOptions(request.query, request.resource, request.namespace);
+  const options = parseListOptions(request.query, request.resource, request.namespace, request.api.stores);
   const reached = () => void exchange.timing.enter(STAGE.cache);
   const result = await request.enterStore().list({ ...options, reached });
   await representation.sendList(exchange, result, codec, media);

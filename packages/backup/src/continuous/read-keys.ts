@@ -18,6 +18,8 @@ export interface KeysRequest extends Moment {
    * those in the last snapshot's history and after it.
    */
   readonly deletedSince?: number;
+  /** Fills `versions`. Bound: all of them are held in memory, so the prefix should be narrow. */
+  readonly keepsVersions?: boolean;
   readonly progress?: Progress;
 }
 
@@ -37,6 +39,8 @@ export interface BackedUpKeys {
   readonly revision: number;
   readonly kvs: readonly KeyValue[];
   readonly deleted: readonly DeletedKey[];
+  /** Every write, oldest first; a deletion has the last version. Empty without `keepsVersions`. */
+  readonly versions: readonly { kv: KeyValue; revision: number; isDeletion: boolean }[];
 }
 
 function sorted<Value>(map: ReadonlyMap<string, Value>): Value[] {
@@ -51,6 +55,7 @@ export async function readKeysFromBackup(source: BackupSource, request: KeysRequ
   const prefix = textOf(Buffer.from(request.prefix));
   const live = new Map<string, KeyValue>();
   const deleted = new Map<string, DeletedKey>();
+  const versions: BackedUpKeys["versions"][number][] = [];
   const note = (isDelete: boolean, kv: KeyValue, deletedAt?: number): void => {
     const key = textOf(kv.key);
     if (!key.startsWith(prefix)) return;
@@ -63,6 +68,8 @@ export async function readKeysFromBackup(source: BackupSource, request: KeysRequ
       live.set(key, { ...kv, key: Buffer.from(kv.key), value: Buffer.from(kv.value) });
       deleted.delete(key);
     }
+    const version = request.keepsVersions && (live.get(key) ?? before);
+    if (version) versions.push({ kv: version, revision: kv.modRevision, isDeletion: isDelete });
   };
   const observe = async ({ disk, store }: ReplayedState) => {
     for await (const page of disk.pages(STATE_RANGES.revisions)) {
@@ -86,7 +93,14 @@ export async function readKeysFromBackup(source: BackupSource, request: KeysRequ
       const { state, time } = await replayTo(repository, timeline, request, options);
       const { revision } = state.store;
       await state.close();
-      return { timeline: timeline.name, time, revision, kvs: sorted(live), deleted: sorted(deleted) };
+      return {
+        timeline: timeline.name,
+        time,
+        revision,
+        kvs: sorted(live),
+        deleted: sorted(deleted),
+        versions,
+      };
     });
   } finally {
     await rm(folder, { recursive: true, force: true });

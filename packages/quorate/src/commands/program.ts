@@ -15,6 +15,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = lookupTable({
   node: async () => (await import("./node-command.ts")).nodeCommand(),
   why: async () => (await import("./why/why-command.ts")).whyCommand(),
   history: async () => (await import("./history/history-command.ts")).historyCommand(),
+  undo: async () => (await import("./undo/undo-command.ts")).undoCommand(),
   ui: async () => (await import("./ui-command.ts")).uiCommand(),
   member: async () => (await import("./member-command.ts")).memberCommand(),
   snapshot: async () => (await import("./snapshot-command.ts")).snapshotCommand(),

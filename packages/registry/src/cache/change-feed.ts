@@ -10,6 +10,7 @@ import type { CacheImage, CacheState } from "./cache-image.ts";
 import { ObjectTree } from "./object-tree.ts";
 import { readPrefix } from "./read-prefix.ts";
 import type { ResourceCache } from "./resource-cache.ts";
+import { RevisionTimes } from "./revision-times.ts";
 
 const RETRY_MS = 100;
 
@@ -31,6 +32,7 @@ export class ChangeFeed {
   /** States of an image that no cache has claimed yet. */
   #inherited = new Map<string, CacheState>();
   #revision = 0;
+  readonly #times = new RevisionTimes();
   #watch: Watch | undefined;
   #closed = false;
   #waiters: RevisionWaiter[] = [];
@@ -46,6 +48,11 @@ export class ChangeFeed {
   /** Every change up to this revision is in the caches. */
   get revision(): number {
     return this.#revision;
+  }
+
+  /** See `ObjectStores.findRevisionAt`. */
+  findRevisionAt(wallMs: number): number | undefined {
+    return this.#times.find(wallMs, this.#revision);
   }
 
   add(cache: ResourceCache): void {
@@ -248,6 +255,7 @@ export class ChangeFeed {
 
   #advance(revision: number): void {
     if (revision <= this.#revision) return;
+    this.#times.note(this.#clock.wallMs(), this.#revision);
     this.#revision = revision;
     if (this.#waiters.length === 0) return;
     const waiters = this.#waiters;

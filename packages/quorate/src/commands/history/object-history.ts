@@ -81,7 +81,7 @@ async function stateAt(
 }
 
 /** The first revision that can be read, between one that can't and one that can. */
-async function oldestKept(
+export async function oldestKept(
   client: ApiClient,
   place: ObjectPlace,
   [gone, kept]: [number, number],

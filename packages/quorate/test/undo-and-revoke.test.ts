@@ -1,0 +1,135 @@
+import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { ApiClient } from "@quorate/client/api-client";
+import { findCluster } from "@quorate/client/find-cluster";
+import test from "ava";
+import { runUndo } from "../src/commands/undo/run-undo.ts";
+import { listCertificates, recordIssued, revoke, unrevoke } from "../src/commands/user/user-certificates.ts";
+import { startControlPlane } from "../src/index.ts";
+
+const folder = await mkdtemp(join(tmpdir(), "quorate-undo-"));
+const plane = await startControlPlane({
+  users: { editor: { clusterRole: "edit" }, viewer: { clusterRole: "view" } },
+});
+await plane.writeKubeconfig(join(folder, "kubeconfig"));
+const cluster = await findCluster({ kubeconfig: join(folder, "kubeconfig") });
+const admin = new ApiClient(cluster.endpoint);
+const clients = [admin];
+
+test.after.always(async () => {
+  for (const client of clients) client.close();
+  await plane[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true });
+});
+
+async function userOf(user: string) {
+  const { certificate: cert, key } = await plane.issueClient({ user });
+  clients.push(new ApiClient({ ...cluster.endpoint, cert, key }, { backoffMs: [] }));
+  return { client: clients.at(-1)!, cert };
+}
+
+async function undo(what: string, more = {}, client = admin): Promise<string> {
+  const [type = "", name = ""] = what.split("/");
+  const lines: string[] = [];
+  const print = (line: string) => void lines.push(line);
+  await runUndo(client, { type, name, namespace: "default", print, confirm: async () => {}, ...more });
+  return lines.join("\n");
+}
+
+const statusOf = async (path: string, client = admin) => (await client.request({ path })).status;
+const MAPS = "/api/v1/namespaces/default/configmaps";
+
+async function remove(path: string, last = path): Promise<void> {
+  await admin.call("DELETE", path);
+  while ((await statusOf(last)) !== 404) await pause(20);
+}
+
+test("dependents come back with their owner, also after an interruption, given the rights", async (t) => {
+  const { uid } = (await admin.call("POST", MAPS, { metadata: { name: "owner" }, data: { k: "1" } }))
+    .metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid }];
+  await admin.call("POST", MAPS, { metadata: { name: "child", ownerReferences } });
+  await remove(`${MAPS}/owner`, `${MAPS}/child`);
+  const { client } = await userOf("viewer");
+  await t.throwsAsync(undo("cm/owner", {}, client), { message: /nothing was changed: you may not create/ });
+  const print = (line: string) => {
+    if (line.endsWith("owner created")) throw new Error("interrupted");
+  };
+  await t.throwsAsync(undo("cm/owner", { print }), { message: "interrupted" });
+  t.regex(await undo("cm/owner"), /mend +configmap\/owner\n +create configmap\/child/);
+  const [owner, child] = await Promise.all(
+    ["owner", "child"].map((one) => admin.call("GET", `${MAPS}/${one}`)),
+  );
+  t.is(child!.metadata.ownerReferences![0]!.uid, owner!.metadata.uid!);
+  t.notRegex(JSON.stringify([owner, child]), /quorate-undo/);
+});
+
+test("--to-time reverts a change", async (t) => {
+  await admin.call("POST", MAPS, { metadata: { name: "changed" }, data: { k: "1" } });
+  const toTime = Date.now();
+  await pause(5);
+  await admin.call("PUT", `${MAPS}/changed`, { metadata: { name: "changed" }, data: { k: "2", more: "x" } });
+  await undo("cm/changed", { toTime });
+  t.deepEqual((await admin.get(`${MAPS}/changed`)).data, { k: "1" });
+  t.regex(await undo("cm/changed", { toTime }), /^Nothing to undo/);
+  await t.throwsAsync(undo("cm/changed", { toTime: 1e12 }), { message: /give --from/ });
+});
+
+test("claims get their retained volumes, Jobs new selectors, Services free addresses", async (t) => {
+  const at = "/api/v1/namespaces/shop";
+  await admin.call("POST", "/api/v1/namespaces", { metadata: { name: "shop" } });
+  const metadata = { name: "a" };
+  const [accessModes, storage] = [["ReadWriteOnce"], { storage: "1Gi" }];
+  const claim = await admin.call("POST", `${at}/persistentvolumeclaims`, {
+    metadata,
+    spec: { accessModes, resources: { requests: storage }, volumeName: "a" },
+  });
+  const claimRef = { namespace: "shop", name: "a", uid: claim.metadata.uid };
+  const volume = { accessModes, capacity: storage, hostPath: { path: "/a" }, claimRef };
+  await admin.call("POST", "/api/v1/persistentvolumes", { metadata, spec: volume });
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] } };
+  await admin.call("POST", "/apis/batch/v1/namespaces/shop/jobs", { metadata, spec: { template } });
+  const service = { metadata, spec: { clusterIP: "10.0.0.9", ports: [{ port: 80 }] } };
+  await admin.call("POST", `${at}/services`, service);
+  await remove(at);
+  await admin.call("POST", "/api/v1/namespaces/default/services", service);
+  await t.throwsAsync(undo("ns/shop", {}, (await userOf("editor")).client), { message: /you may not list/ });
+  t.is(await statusOf(at), 404);
+  const output = await undo("ns/shop");
+  t.regex(output, /service\/a created; gets a new cluster IP/);
+  t.regex(output, /job\/a created/);
+  const { spec } = await admin.get("/api/v1/persistentvolumes/a");
+  t.deepEqual((spec as { claimRef: unknown }).claimRef, { namespace: "shop", name: "a" });
+});
+
+test("a revoked certificate loses its watch and is rejected until an administrator lifts that", async (t) => {
+  const [first, second, editor] = [await userOf("jane"), await userOf("jane"), await userOf("editor")];
+  const roleRef = { kind: "ClusterRole", name: "cluster-admin" };
+  const binding = { metadata: { name: "jane" }, roleRef, subjects: [{ kind: "User", name: "jane" }] };
+  await admin.call("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding);
+  const watch = (await first.client.open("GET", `${MAPS}?watch=1`)).resume();
+  const ended = once(watch, "error");
+  const file = join(folder, "jane.crt");
+  await writeFile(file, `\ufeff${first.cert.replaceAll("\n", "\r\n")}`);
+  await t.throwsAsync(revoke(first.client, cluster, { file }), { message: /that you are using/ });
+  t.true((await revoke(admin, cluster, { file })).isEnforced);
+  await ended;
+  t.deepEqual([await statusOf(MAPS, first.client), await statusOf(MAPS, second.client)], [401, 200]);
+  const list = "/api/v1/namespaces/kube-system/configmaps";
+  for (const path of [list, `${list}/quorate-revoked-certificates`]) {
+    await editor.client.request({ method: "DELETE", path });
+    t.is(await statusOf(MAPS, first.client), 401);
+  }
+  await revoke(admin, cluster, { user: "jane" });
+  t.is(await statusOf(MAPS, second.client), 401);
+  const third = await userOf("jane");
+  t.is(await recordIssued(cluster, third.cert), undefined);
+  t.is(await statusOf(MAPS, third.client), 200);
+  const listed = (await listCertificates(admin, cluster)).filter(({ user }) => user === "jane");
+  t.deepEqual(listed.map(({ revokedAt }) => revokedAt !== undefined).sort(), [false, true, true]);
+  await unrevoke(admin, cluster, { user: "jane" });
+  t.is(await statusOf(MAPS, first.client), 200);
+});
