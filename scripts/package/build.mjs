@@ -12,6 +12,7 @@ import { rolldown } from "rolldown";
 import { bundledFiles } from "./bundled-files.mjs";
 import { buildDeclarations } from "./declarations.mjs";
 import { jsonAsText } from "./json-as-text.mjs";
+import { nativeLibraries } from "./native-libraries.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
@@ -21,7 +22,7 @@ const SOURCES = join(ROOT, "packages", "quorate");
 /** What the sources may use of JavaScript and Node 20 does not have; newer ones never read it. */
 const MISSING_IN_NODE_20 = 'if (!Promise.withResolvers) require("./node-20.cjs");';
 
-/** What users install beside the package: libraries with native parts. */
+/** What users install beside the package: libraries with native parts and no install script. */
 function installedLibraries() {
   const { dependencies, optionalDependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   return new Set(Object.keys({ ...dependencies, ...optionalDependencies }));
@@ -46,7 +47,7 @@ async function buildCode() {
     platform: "node",
     onLog: refuseUnresolved,
     external: (id) => installed.has(id),
-    plugins: [bundledFiles(ROOT), jsonAsText()],
+    plugins: [bundledFiles(ROOT), jsonAsText(), nativeLibraries()],
     // The form whose unused parts can be left out.
     resolve: { mainFields: ["module", "main"], conditionNames: ["module", "import", "node", "default"] },
     transform: { target: "node20" },
