@@ -24,7 +24,18 @@ function signerOf(ca: CertificateFiles): CertificateSigner {
   return signer;
 }
 
-function validity(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
+/** The period in which a certificate is valid. */
+export interface Validity {
+  readonly notBefore: Date;
+  readonly notAfter: Date;
+}
+
+/** A CA; with `validity`, every certificate that it issues is valid for that period. */
+export interface IssuingCa extends CertificateFiles {
+  readonly validity?: Validity;
+}
+
+function validity(days: number): Validity {
   const now = Date.now();
   return { notBefore: new Date(now - HOUR_MS), notAfter: new Date(now + days * DAY_MS) };
 }
@@ -35,16 +46,16 @@ function pemOf(key: KeyObject): string {
 }
 
 /** A new self-signed CA, as PEM. */
-export async function issueCa(commonName: string): Promise<CertificateFiles> {
+export async function issueCa(commonName: string, period?: Validity): Promise<IssuingCa> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
-  const template = { commonName, isCa: true, ...validity(CA_DAYS), publicKey };
+  const template = { commonName, isCa: true, ...(period ?? validity(CA_DAYS)), publicKey };
   const certificate = signCertificate(template, { key: privateKey });
-  return { certificate, key: pemOf(privateKey) };
+  return { certificate, key: pemOf(privateKey), ...(period && { validity: period }) };
 }
 
 /** A certificate signed by the CA, as PEM. */
 export async function issueCertificate(
-  ca: CertificateFiles,
+  ca: IssuingCa,
   request: CertificateRequest,
 ): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
@@ -53,5 +64,6 @@ export async function issueCertificate(
 
 /** A certificate for an existing key, as PEM. */
 export function certifyKey(ca: CertificateFiles, request: CertificateRequest, publicKey: KeyObject): string {
-  return signCertificate({ ...request, isCa: false, ...validity(CERTIFICATE_DAYS), publicKey }, signerOf(ca));
+  const period = ca.validity ?? validity(CERTIFICATE_DAYS);
+  return signCertificate({ ...request, isCa: false, ...period, publicKey }, signerOf(ca));
 }

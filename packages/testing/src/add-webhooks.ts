@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { CodedError } from "@quorate/base";
 import { objectIn, objectJson, objectsIn, parseJson, stringIn } from "@quorate/object";
+import type { Warn } from "./check-fields.ts";
 import { parseResourceName } from "./fault-order.ts";
 import { type Manifest, readManifests } from "./manifests.ts";
 import { type ControlPlane, WEBHOOK_PORT, type Webhooks } from "./plane.ts";
@@ -18,6 +19,7 @@ interface WebhookPlace {
   /** Where the services of manifests listen. */
   readonly port: number | undefined;
   readonly atStop: (end: () => unknown) => void;
+  readonly warn: Warn;
   /** Warns of mistakes in a webhook that is otherwise valid. */
   readonly check: (hook: TestWebhook) => void;
 }
@@ -37,9 +39,9 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
     return { caBundle, url: `https://127.0.0.1:${port}${stringIn(service, "path")}` };
   };
   for (const one of [given].flat()) {
-    const isManifest = typeof one === "string" || "kind" in one || "chart" in one;
+    const isManifest = typeof one === "string" || one instanceof URL || "kind" in one || "chart" in one;
     const objects = isManifest
-      ? await readManifests(one as Manifest)
+      ? await readManifests(one as Manifest, place.warn)
       : await serve(plane, one as TestWebhook, place);
     const configurations = objects.filter(({ kind }) => Object.values(KINDS).includes(kind));
     if (configurations.length === 0)
@@ -74,7 +76,7 @@ async function leadConversions({ client }: ControlPlane, led: (hook: unknown) =>
 async function serve(
   plane: ControlPlane,
   hook: TestWebhook,
-  { atStop, check }: WebhookPlace,
+  { atStop, check, warn }: WebhookPlace,
 ): Promise<PlainObject[]> {
   const { resources, operations = ["CREATE", "UPDATE"], name = "webhook.quorate.test", failurePolicy } = hook;
   const phases = PHASES.filter((phase) => typeof hook[phase] === "function");
@@ -94,6 +96,7 @@ async function serve(
         hook,
         incoming.url?.startsWith("/mutate") ? "mutate" : "validate",
         request,
+        warn,
       );
       outgoing.setHeader("content-type", "application/json").end(objectJson({ ...review, response }));
     } catch {

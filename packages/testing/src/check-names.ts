@@ -2,18 +2,14 @@
 import { CodedError } from "@quorate/base";
 import type { RunningApi } from "@quorate/server/serve-api";
 import { suggestionFor } from "@quorate/server/suggestion";
+import { checkFields, type Fields, type Warn, warnOnStderr } from "./check-fields.ts";
 import { parseResourceName } from "./fault-order.ts";
 import type { ControlPlaneOptions } from "./plane.ts";
 import type { TestUser } from "./test-users.ts";
 import type { TestWebhook } from "./test-webhook.ts";
 
-/** Reports one mistake. */
-export type Warn = (text: string) => void;
-
-/** All fields of a type; the compiler keeps the list complete. */
-type Fields<T> = Readonly<Record<keyof T, 1>>;
-
 const OPTIONS: Fields<ControlPlaneOptions> = {
+  flags: 1,
   ...{ crds: 1, objects: 1, users: 1, webhooks: 1, webhookPort: 1, nodes: 1, runCommands: 1 },
   realControllers: 1,
   ...{ controllers: 1, disabledAdmission: 1, featureGates: 1, runtimeConfig: 1, proxyToLoopback: 1 },
@@ -31,12 +27,18 @@ const WEBHOOK: Fields<TestWebhook> = {
 
 /** Warnings go to `log`; without one they go to stderr, although nothing else is logged. */
 export function warnerOf({ log }: ControlPlaneOptions): Warn {
-  return (text) => (log ? log("warn", text) : process.stderr.write(`quorate: ${text}\n`));
+  return (text) => (log ? log("warn", text) : warnOnStderr(text));
 }
 
 /** Warns of unknown options, and of unknown fields of `users`. */
 export function checkOptions(options: ControlPlaneOptions, warn: Warn): void {
   checkFields("option", options, OPTIONS, warn);
+  const { nodes = 0, runCommands } = options;
+  if (!(Number(nodes) >= 0)) warn(`nodes must be a number of nodes, not ${JSON.stringify(nodes)}`);
+  if (runCommands && !nodes) warn("runCommands has no effect without nodes");
+  if ("clock" in setTimeout) {
+    warn("fake timers stall the control plane; fake only the date, as with toFake: ['Date']");
+  }
   for (const [name, user] of Object.entries(options.users ?? {})) {
     checkFields(`field of users.${name}`, user, USER, warn);
   }
@@ -56,16 +58,6 @@ export function checkFaultResource(resource: string, schema: RunningApi["schema"
   const mistake = resource === "" ? undefined : findMistake(resource, schema);
   if (mistake?.isCertain) throw new CodedError("BAD_FAULT", mistake.message);
   if (mistake) warn(`faults.order: ${mistake.message}`);
-}
-
-function checkFields(what: string, given: object, fields: object, warn: Warn): void {
-  const known = Object.keys(fields);
-  for (const [name, value] of Object.entries(given)) {
-    if (value === undefined || known.includes(name)) continue;
-    warn(
-      `unknown ${what} "${name}" has no effect${suggestionFor(name, known) || `; use ${known.join(", ")}`}`,
-    );
-  }
 }
 
 function findMistake(text: string, schema: RunningApi["schema"]) {

@@ -12,7 +12,7 @@
 import { SystemClock } from "@quorate/base";
 import { LocalKv } from "@quorate/mvcc";
 import { DEFAULT_SERVICE_RANGE, kubernetesServiceAddress } from "@quorate/registry/service-address";
-import { readServedApi } from "@quorate/server/read-served-api";
+import { readServedApi, type ServedApiFlags } from "@quorate/server/read-served-api";
 import { checkOptions, warnerOf } from "./check-names.ts";
 import { fillPlane } from "./fill-plane.ts";
 import { openPlane } from "./open-plane.ts";
@@ -22,15 +22,19 @@ import { issuePlaneKeys } from "./plane-keys.ts";
 export type { ClientIdentity, ControlPlane, ControlPlaneOptions, PlaneUser } from "./plane.ts";
 
 /** Resolves once it serves requests, has the initial objects, and its controllers are idle. */
-export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
-  checkOptions(options, warnerOf(options));
+export async function startControlPlane(given: ControlPlaneOptions = {}): Promise<ControlPlane> {
+  checkOptions(given, warnerOf(given));
+  const flags = given.flags?.length === 0 ? undefined : given.flags && (await parseFlags(given));
+  const options = flags?.options ?? given;
   const { host = "127.0.0.1", serviceRanges = DEFAULT_SERVICE_RANGE, users = {} } = options;
   const identities = Object.entries(users).map(([user, { groups }]) => ({ user, groups }));
-  const served = await servedApiOf(options);
+  const keys = await issuePlaneKeys([host, kubernetesServiceAddress(serviceRanges)], identities);
+  const served = await (flags?.read(keys, servedFlagsOf(options)) ??
+    readServedApi(servedFlagsOf(options), warnerOf(options)));
   const clock = new SystemClock();
   return openPlane({
     options: { ...options, host, serviceRanges },
-    keys: await issuePlaneKeys([host, kubernetesServiceAddress(serviceRanges)], identities),
+    keys,
     kv: await LocalKv.open({ clock }),
     clock,
     served,
@@ -38,17 +42,16 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   });
 }
 
-function servedApiOf(options: ControlPlaneOptions) {
-  const { featureGates, runtimeConfig } = options;
-  const warn = warnerOf(options);
-  return readServedApi(
-    {
-      kubernetesVersion: options.version,
-      featureGates: pairsOf(featureGates),
-      runtimeConfig: pairsOf(runtimeConfig),
-    },
-    warn,
-  );
+async function parseFlags(options: ControlPlaneOptions) {
+  return (await import("./plane-flags.ts")).parsePlaneFlags(options);
+}
+
+function servedFlagsOf(options: ControlPlaneOptions): ServedApiFlags {
+  return {
+    kubernetesVersion: options.version,
+    featureGates: pairsOf(options.featureGates),
+    runtimeConfig: pairsOf(options.runtimeConfig),
+  };
 }
 
 function pairsOf(given: Switches = []): string[] {

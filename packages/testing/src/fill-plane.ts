@@ -3,7 +3,8 @@
 import { messageOf } from "@quorate/base";
 import { fieldOf, objectIn } from "@quorate/object";
 import { suggestionFor } from "@quorate/server/suggestion";
-import { type Warn, warnerOf } from "./check-names.ts";
+import type { Warn } from "./check-fields.ts";
+import { warnerOf } from "./check-names.ts";
 import { describeObject, isCrd, readCrds, readManifests } from "./manifests.ts";
 import type { ControlPlane, ControlPlaneOptions } from "./plane.ts";
 import { ApiError, type PlainObject } from "./plane-client.ts";
@@ -12,8 +13,9 @@ import { untilEstablished } from "./until-established.ts";
 
 /** Resolves once the controllers are idle. An ApiError names the object that was rejected. */
 export async function fillPlane(plane: ControlPlane, options: ControlPlaneOptions): Promise<void> {
-  const create = (object: PlainObject) => createFixture(plane, object, warnerOf(options));
-  const given = [...(await readCrds(options.crds)), ...(await readManifests(options.objects))];
+  const warn = warnerOf(options);
+  const create = (object: PlainObject) => createFixture(plane, object, warn);
+  const given = [...(await readCrds(options.crds, warn)), ...(await readManifests(options.objects, warn))];
   // A chart may be listed both for its CRDs and for its objects.
   const crds = new Map(given.filter(isCrd).map((one) => [one.metadata.name ?? "", one]));
   for (const crd of crds.values()) await create(crd);
@@ -51,18 +53,28 @@ async function ensureNamespace(plane: ControlPlane, name: string): Promise<void>
     await plane.client.create({ ...kind, metadata: { name } });
 }
 
-/** Warns of what the API server drops: unknown fields, and the status of a custom resource. */
+/**
+ * Like `kubectl apply`, updates an object that exists. Warns of what the API server drops: unknown fields,
+ * and the status of a custom resource.
+ */
 async function createFixture({ client }: ControlPlane, object: PlainObject, warn: Warn): Promise<void> {
   // As kubectl apply does, for files that were saved from a cluster.
   const sent = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
   const where = describeObject(object);
   try {
-    const stored = await client.create(sent, { fieldValidation: "Strict" }).catch((error: unknown) => {
-      const [, fields] = messageOf(error).split("strict decoding error: ");
-      if (fields === undefined) throw error;
-      warn(`${where}: ignored: ${fields}`);
-      return client.create(sent);
-    });
+    const stored = await client
+      .create(sent, { fieldValidation: "Strict" })
+      .catch((error: unknown) => {
+        const [, fields] = messageOf(error).split("strict decoding error: ");
+        if (fields === undefined) throw error;
+        warn(`${where}: ignored: ${fields}`);
+        return client.create(sent, { fieldValidation: "Ignore" });
+      })
+      .catch((error: unknown) => {
+        if (!(error instanceof ApiError && error.reason === "AlreadyExists")) throw error;
+        const unset = { uid: undefined, creationTimestamp: undefined, managedFields: undefined };
+        return client.patch(sent, { ...sent, metadata: { ...sent.metadata, ...unset } });
+      });
     if (Object.keys(objectIn(object, "status")).length > 0 && fieldOf(stored, "status") === undefined) {
       warn(`${where}: status is ignored on create; set it with client.patch(object, { status }, "status")`);
     }

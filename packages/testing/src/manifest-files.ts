@@ -19,11 +19,14 @@ export interface ManifestFiles {
   readonly archive?: Buffer;
 }
 
-const WANTED = /\.(ya?ml|json)$|(^|\/)charts\/[^/]+\.tgz$/;
+const WANTED = /\.(ya?ml|json)$|(^|\/)Kustomization$|(^|\/)charts\/[^/]+\.tgz$/;
 /** Bound: how long a URL may take. */
 const FETCH_MS = 30_000;
 /** Bound: the unpacked size of an archive with its nested archives; Helm's limit for charts. */
 const UNPACKED_MIB_MAX = 100;
+
+/** Bound: the output and run time of helm and kustomize. */
+export const PROGRAM_LIMITS = { maxBuffer: 256 << 20, timeout: 60_000 };
 
 /** Throws BAD_MANIFEST. */
 export function rejectManifest(message: string): never {

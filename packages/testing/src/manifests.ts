@@ -1,7 +1,10 @@
 /** Reads a test's initial objects: from files, URLs, Helm charts or literal objects. */
+import { dirname } from "node:path";
+import { fileURLToPath } from "node:url";
 import { messageOf, textOfFile } from "@quorate/base";
 import { fieldOf, parseJson } from "@quorate/object";
-import { rejectManifest as fail, manifestFiles } from "./manifest-files.ts";
+import { checkFields, type Warn, warnOnStderr } from "./check-fields.ts";
+import { rejectManifest as fail, type ManifestFile, manifestFiles } from "./manifest-files.ts";
 import type { ObjectInput } from "./object-types.ts";
 import type { PlainObject } from "./plane-client.ts";
 
@@ -12,12 +15,18 @@ export interface Chart {
   readonly values?: object;
 }
 
-/** A file, a folder with all below it, an http(s) URL, a chart by any of these, or an object. */
-export type Manifest = string | PlainObject | ObjectInput | Chart;
+/** A `URL` object, as from `new URL("./crds", import.meta.url)`. */
+interface FileUrl {
+  readonly href: string;
+}
+
+/** A file, a folder with all below it, a kustomization, an http(s) URL, a chart, or an object. */
+export type Manifest = string | FileUrl | PlainObject | ObjectInput | Chart;
 
 const CRD_KIND = "CustomResourceDefinition";
-/** Kustomize's own files, which are skipped. */
-const OF_KUSTOMIZE = /(^|\/)(kustomization|kustomizeconfig)\.ya?ml$|(^|\/)patches\//;
+const KUSTOMIZATION = /(^|[\\/])(kustomization\.ya?ml|Kustomization)$/;
+/** Kustomize's own files, which are no objects. */
+const OF_KUSTOMIZE = /(^|\/)(kustomization|kustomizeconfig)\.ya?ml$|(^|\/)Kustomization$|(^|\/)patches\//;
 const CHART_CRDS = /^(charts\/[^/]+\/)*crds\//;
 const CHART_TEMPLATES = /^(charts\/[^/]+\/)*templates\//;
 
@@ -36,17 +45,27 @@ export function isCrd({ kind }: PlainObject): boolean {
 }
 
 /** All objects in order, with Lists flattened. Throws BAD_MANIFEST that names file and fix. */
-export async function readManifests(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
+export async function readManifests(
+  given: Manifest | readonly Manifest[] = [],
+  warn: Warn = warnOnStderr,
+): Promise<PlainObject[]> {
   const parts: PlainObject[][] = [];
-  for (const one of [given].flat()) parts.push(await read(one, false));
+  for (const one of [given].flat()) {
+    const objects = await read(one, false, warn);
+    if (objects.length === 0) warn(`${nameOf(one) ?? "a List"} has no objects in it`);
+    parts.push(objects);
+  }
   return parts.flat();
 }
 
 /** Like `readManifests`, but only the CRDs; each manifest must have one. */
-export async function readCrds(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
+export async function readCrds(
+  given: Manifest | readonly Manifest[] = [],
+  warn: Warn = warnOnStderr,
+): Promise<PlainObject[]> {
   const out: PlainObject[] = [];
   for (const one of [given].flat()) {
-    const found = (await read(one, true)).filter(isCrd);
+    const found = (await read(one, true, warn)).filter(isCrd);
     const fix = "other objects belong in objects, and a chart may need { chart, values }";
     if (found.length === 0) fail(`crds: ${nameOf(one) ?? "an object"} has no ${CRD_KIND}; ${fix}`);
     out.push(...found);
@@ -56,15 +75,18 @@ export async function readCrds(given: Manifest | readonly Manifest[] = []): Prom
 
 /** Undefined for an object. */
 function nameOf(one: Manifest): string | undefined {
+  if (one instanceof URL) return one.protocol === "file:" ? fileURLToPath(one) : one.href;
   const name = typeof one === "string" ? one : !fieldOf(one, "kind") && fieldOf(one, "chart");
   return typeof name === "string" ? name : undefined;
 }
 
-async function read(one: Manifest, isForCrds: boolean): Promise<PlainObject[]> {
+async function read(one: Manifest, isForCrds: boolean, warn: Warn): Promise<PlainObject[]> {
   const name = nameOf(one);
   if (name === undefined) return objectsOf("an object", one);
+  if (fieldOf(one, "chart")) checkFields("field of a chart", one as Chart, { chart: 1, values: 1 }, warn);
   const { files, archive } = await manifestFiles(name);
   if (files.length === 0) fail(`${name} has no .yaml, .yml or .json file in it`);
+  if (files[0]?.path === "" && KUSTOMIZATION.test(name)) return kustomized(dirname(name));
   const isChart = files.some(({ path }) => path === "Chart.yaml");
   const plain = files.filter(({ path }) => (isChart ? CHART_CRDS.test(path) : !OF_KUSTOMIZE.test(path)));
   if (isChart) {
@@ -76,9 +98,47 @@ async function read(one: Manifest, isForCrds: boolean): Promise<PlainObject[]> {
       const { renderChart } = await import("./render-chart.ts");
       return parsed(name, await renderChart(name, archive, values ?? {}));
     }
+  } else {
+    if (fieldOf(one, "values")) warn(`${name} has no Chart.yaml, so values have no effect`);
+    const built = await maybeKustomized(name, { files, plain, prefersPlain: isForCrds || !!archive }, warn);
+    if (built) return built;
   }
   const parts = plain.map(({ path, bytes }) => parsed(path ? `${name}/${path}` : name, textOfFile(bytes)));
   return (await Promise.all(parts)).flat();
+}
+
+async function kustomized(folder: string): Promise<PlainObject[]> {
+  const { buildKustomization } = await import("./kustomize.ts");
+  return parsed(folder, await buildKustomization(folder));
+}
+
+interface Folder {
+  readonly files: readonly ManifestFile[];
+  /** The files that hold objects. */
+  readonly plain: readonly ManifestFile[];
+  /** Compat: like envtest, `crds` reads kubebuilder's config/crd without its conversion webhook patches. */
+  readonly prefersPlain: boolean;
+}
+
+/** Undefined where the plain files are to be read; warns if a kustomization would give other objects. */
+async function maybeKustomized(name: string, folder: Folder, warn: Warn): Promise<PlainObject[] | undefined> {
+  const { files, plain, prefersPlain } = folder;
+  const all = files.filter(({ path }) => KUSTOMIZATION.test(path));
+  if (all.length === 0) return undefined;
+  const { onlyLists } = await import("./kustomize.ts");
+  const active = all.filter((one) => !onlyLists(one, plain));
+  const top = active.find(({ path }) => !path.includes("/"));
+  if (top && plain.length === 0) return kustomized(name);
+  if (top && !prefersPlain) {
+    return kustomized(name).catch((error: unknown) => {
+      warn(`${messageOf(error)}; its files are read without ${top.path}`);
+      return undefined;
+    });
+  }
+  for (const { path } of top ? [top] : active) {
+    warn(`${name}/${path} is not applied; name that file to apply it, or the plain files to skip it`);
+  }
+  return undefined;
 }
 
 async function parsed(file: string, text: string): Promise<PlainObject[]> {
@@ -117,7 +177,11 @@ function objectsOf(where: string, value: unknown): PlainObject[] {
   if (typeof apiVersion !== "string" || typeof kind !== "string") {
     fail(`${where} holds something without apiVersion and kind: only Kubernetes objects are accepted`);
   }
-  if (kind.endsWith("List") && Array.isArray(items)) return items.flatMap((item) => objectsOf(where, item));
+  if (kind.endsWith("List") && Array.isArray(items)) {
+    // The API server leaves both out of the items of a ConfigMapList.
+    const implied = kind === "List" ? {} : { apiVersion, kind: kind.slice(0, -"List".length) };
+    return items.flatMap((item) => objectsOf(where, { ...implied, ...item }));
+  }
   if (typeof metadata !== "object" || metadata === null)
     fail(`${where}: a ${kind} needs metadata with a name`);
   return [value as PlainObject];

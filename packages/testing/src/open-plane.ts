@@ -11,11 +11,13 @@ import type { LocalKv } from "@quorate/mvcc";
 import type { CacheImage } from "@quorate/registry";
 import { type RunningApi, type ServeApiOptions, serveApi } from "@quorate/server/serve-api";
 import { Baseline } from "./baseline.ts";
+import { checkFields } from "./check-fields.ts";
 import { checkFaultResource, checkWebhook, warnerOf } from "./check-names.ts";
+import { IdleHint } from "./idle-hint.ts";
 import { leadOnceWritten } from "./lead-once-written.ts";
 import { OrderedFaults } from "./ordered-faults.ts";
 import type { ControlPlane, ControlPlaneOptions, FaultOptions, PlaneUser } from "./plane.ts";
-import { PlaneClient } from "./plane-client.ts";
+import { type ClientOptions, PlaneClient } from "./plane-client.ts";
 import { planeEndpoints } from "./plane-endpoints.ts";
 import { issueClient, issueServer, type PlaneKeys } from "./plane-keys.ts";
 import { untilSettled, workLeft } from "./until-settled.ts";
@@ -27,7 +29,8 @@ export interface PlaneDependencies {
   readonly keys: PlaneKeys;
   readonly kv: LocalKv;
   readonly clock: Clock;
-  readonly served: Pick<ServeApiOptions, "featureGates" | "runtimeConfig">;
+  /** The settings that come from flags and from the options that choose the served API. */
+  readonly served: Partial<ServeApiOptions>;
   readonly image?: CacheImage;
   readonly leadership?: Leadership;
   /** Writes the initial objects. */
@@ -75,11 +78,15 @@ async function wire(
     replay: options.replay,
     checkResource,
   });
+  const idle = new IdleHint(clock);
   /** Set once the control plane is ready. */
   let baseline: Baseline | undefined;
   const api: RunningApi = await serveApi({
     ...settingsOf(dependencies),
-    faults: (target) => baseline && faults.source(target),
+    faults: (target) => {
+      if (!isHeartbeat(target.info)) idle.used();
+      return baseline && faults.source(target);
+    },
     endpoints: planeEndpoints(() => baseline && plane),
   });
   atStop(() => api.stop());
@@ -87,22 +94,29 @@ async function wire(
   const { url } = api.server;
   if (options.nodes) await startNodes(dependencies, url, atStop);
   const quietMs = options.nodes ? NODES_QUIET_MS : 0;
+  const timeoutOf = (given: { timeoutMs?: number } = {}) => {
+    checkFields("option", given, { timeoutMs: 1 }, warn);
+    return given.timeoutMs ?? WAIT_MS;
+  };
   const plane: ControlPlane = {
-    ...accessTo(url, keys, atStop),
+    ...accessTo(url, keys, atStop, { warn, discovery: () => api.schema.groups() }),
     faults: faults.book,
     get revision() {
       return revision();
     },
-    addWebhooks: async (webhooks, { port = options.webhookPort } = {}) => {
+    addWebhooks: async (webhooks, own = {}) => {
+      checkFields("option of addWebhooks", own, { port: 1 }, warn);
+      const { port = options.webhookPort } = own;
       const { addWebhooks } = await import("./add-webhooks.ts");
       await addWebhooks(plane, webhooks, {
         port,
         atStop,
+        warn,
         check: (hook) => checkWebhook(hook, api.schema, warn),
       });
     },
-    settled: ({ timeoutMs = WAIT_MS } = {}) => untilSettled({ revision, clock, quietMs, timeoutMs }),
-    until: (check, { timeoutMs = WAIT_MS } = {}) => untilTrue(check, timeoutMs),
+    settled: (own) => untilSettled({ revision, clock, quietMs, timeoutMs: timeoutOf(own) }),
+    until: (check, own) => untilTrue(check, timeoutOf(own)),
     reset: async () => {
       faults.book.clear();
       // A reconcile in flight may write once more.
@@ -110,23 +124,32 @@ async function wire(
         await plane.settled();
       }
     },
-    fork: async (own = {}) => openPlane(forkOf(dependencies, api, own)),
+    fork: async (own = {}) => {
+      checkFields("option of fork", own, { seed: 1, replay: 1 }, warn);
+      return openPlane(forkOf(dependencies, api, own));
+    },
     stop,
     [Symbol.asyncDispose]: stop,
   };
   await dependencies.fill?.(plane);
   baseline = new Baseline(kv);
+  idle.start(url);
+  atStop(() => idle.stop());
   return plane;
+}
+
+/** Simulated nodes and operators with leader election send these while no test runs. */
+function isHeartbeat({ resource, verb }: { resource: string; verb: string }): boolean {
+  return resource === "leases" || resource === "nodes" || verb === "watch";
 }
 
 function settingsOf(dependencies: PlaneDependencies): ServeApiOptions {
   const { options, keys, kv, clock, served, image, leadership } = dependencies;
   const { host, port = 0, serviceRanges, controllers = ["*"], log = () => {} } = options;
   return {
-    ...{ ...keys.settings, ...served, kv, clock, image, log, serviceRanges },
+    ...{ ...keys.settings, kv, clock, image, log },
     leadership: leadership ?? { isLeader: true, onChange: () => () => {} },
     random: systemRandom(),
-    listen: { host, port },
     proxying: {
       reachesLoopback: options.proxyToLoopback ?? false,
       reachesLoopbackKubelets: options.nodes !== undefined,
@@ -136,6 +159,9 @@ function settingsOf(dependencies: PlaneDependencies): ServeApiOptions {
     admission: admissionOf(options),
     namespaceSettleMs: 0,
     servesPage: true,
+    ...served,
+    listen: { host, port },
+    serviceRanges,
   };
 }
 
@@ -159,11 +185,16 @@ function forkOf(origin: PlaneDependencies, api: RunningApi, own: FaultOptions): 
 }
 
 /** The credentials and clients of a control plane. */
-function accessTo(url: string, keys: PlaneKeys, atStop: AtStop) {
+function accessTo(
+  url: string,
+  keys: PlaneKeys,
+  atStop: AtStop,
+  hooks: Required<Omit<ClientOptions, "userAgent">>,
+) {
   const authority = keys.authority.certificate;
   const members = [{ name: "test", endpoint: url }];
   const userOf = (credentials: CertificateFiles, user?: string): PlaneUser => {
-    const client = new PlaneClient(url, authority, credentials, user);
+    const client = new PlaneClient(url, authority, credentials, { ...hooks, userAgent: user });
     atStop(() => client.close());
     const kubeconfig = renderKubeconfig({ authority, admin: credentials, members, user });
     return { credentials, client, kubeconfig };
@@ -173,7 +204,10 @@ function accessTo(url: string, keys: PlaneKeys, atStop: AtStop) {
     ...{ url, authority, admin: keys.admin, client, kubeconfig },
     users: Object.fromEntries(keys.users.map(([name, credentials]) => [name, userOf(credentials, name)])),
     writeKubeconfig: (file) => writeFileAtomically(file, kubeconfig, 0o600),
-    issueClient: (identity) => issueClient(keys.authority, identity),
+    issueClient: (identity) => {
+      checkFields("field of issueClient", identity, { user: 1, groups: 1 }, hooks.warn);
+      return issueClient(keys.authority, identity);
+    },
     issueServer: (hosts = []) => issueServer(keys.authority, "test-server", hosts),
   } satisfies Partial<ControlPlane>;
 }

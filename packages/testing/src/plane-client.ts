@@ -7,6 +7,8 @@ import { ApiClient } from "@quorate/client/api-client";
 import { ApiError } from "@quorate/client/api-error";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { parseJson } from "@quorate/object";
+import { suggestionFor } from "@quorate/server/suggestion";
+import { checkFields, type Fields, type Warn, warnOnStderr } from "./check-fields.ts";
 import type { ObjectInput, Stored, StoredObject } from "./object-types.ts";
 import { type ObjectEvent, watchEvents } from "./watch-events.ts";
 
@@ -45,6 +47,15 @@ export interface ListQuery {
   readonly asOf?: number;
 }
 
+/** Options of a client. */
+export interface ClientOptions {
+  readonly userAgent?: string;
+  /** Gets the API server's warnings and the caller's mistakes, each once; stderr by default. */
+  readonly warn?: Warn;
+  /** Returns another value whenever the served resources have changed. */
+  readonly discovery?: () => unknown;
+}
+
 /** The REST mapping of a kind. */
 interface Place {
   readonly root: string;
@@ -60,6 +71,10 @@ interface ResourceList {
   }[];
 }
 
+const WATCH_QUERY: Fields<Omit<ListQuery, "asOf">> = { namespace: 1, labelSelector: 1, fieldSelector: 1 };
+const LIST_QUERY: Fields<ListQuery> = { ...WATCH_QUERY, asOf: 1 };
+/** The text of each `299 - "text"` in a Warning header. */
+const WARNING = /299 \S+ "((?:[^"\\]|\\.)*)"/g;
 const WITH_OBJECTS = { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" };
 const JSON_TYPE = "application/json";
 const APPLY_TYPE = "application/apply-patch+yaml";
@@ -69,9 +84,28 @@ const MERGE_TYPE = "application/merge-patch+json";
 export class PlaneClient {
   readonly #client: ApiClient;
   readonly #places = new Map<string, Place>();
+  readonly #warn: Warn;
+  readonly #discovery: ClientOptions["discovery"];
+  #discovered: unknown;
   #isClosed = false;
 
-  constructor(url: string, authority: string, credentials: CertificateFiles, userAgent = "") {
+  constructor(
+    url: string,
+    authority: string,
+    credentials: CertificateFiles,
+    options: string | ClientOptions = "",
+  ) {
+    const {
+      userAgent,
+      warn = warnOnStderr,
+      discovery,
+    }: ClientOptions = typeof options === "string" ? { userAgent: options } : options;
+    const warned = new Set<string>();
+    this.#warn = (text) => {
+      if (!warned.has(text)) warn(text);
+      warned.add(text);
+    };
+    this.#discovery = discovery;
     const { certificate: cert, key } = credentials;
     const headers = userAgent ? { "user-agent": encodeURI(userAgent) } : {};
     this.#client = new ApiClient({ url, ca: authority, cert, key }, { headers, timeoutMs: 0, backoffMs: [] });
@@ -80,8 +114,9 @@ export class PlaneClient {
   /** With `fieldValidation: "Strict"` an unknown field is rejected instead of dropped. */
   create<T extends ObjectInput = PlainObject>(
     object: T,
-    options: { fieldValidation?: "Strict" } = {},
+    options: { fieldValidation?: "Strict" | "Warn" | "Ignore" } = {},
   ): Promise<Stored<T>> {
+    checkFields("option of create", options, { fieldValidation: 1 }, this.#warn);
     return this.#write("POST", object, false, queryOf({ fieldValidation: options.fieldValidation }));
   }
 
@@ -95,6 +130,7 @@ export class PlaneClient {
     object: T,
     options: { manager?: string; force?: boolean } = {},
   ): Promise<Stored<T>> {
+    checkFields("option of apply", options, { manager: 1, force: 1 }, this.#warn);
     const { manager = "test", force = false } = options;
     const query = `?fieldManager=${encodeURIComponent(manager)}&force=${force}`;
     return this.#write("PATCH", object, true, query, APPLY_TYPE);
@@ -105,23 +141,24 @@ export class PlaneClient {
     of: ObjectReference | ObjectInput,
     change: object,
     subresource = "",
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const path = `${await this.#pathOf(of)}${subresource && `/${subresource}`}`;
-    return (await this.request("PATCH", path, change, MERGE_TYPE)) as T;
+    return (await this.request("PATCH", path, change, MERGE_TYPE)) as Stored<T>;
   }
 
-  async get<T extends ObjectInput = StoredObject>(of: ObjectReference | ObjectInput): Promise<T> {
+  async get<T extends ObjectInput = StoredObject>(of: ObjectReference | ObjectInput): Promise<Stored<T>> {
     const query = queryOf({ asOf: (of as ObjectReference).asOf });
-    return (await this.request("GET", `${await this.#pathOf(of)}${query}`)) as T;
+    return (await this.request("GET", `${await this.#pathOf(of)}${query}`)) as Stored<T>;
   }
 
   /** As `get`; undefined where there is none. */
   async find<T extends ObjectInput = StoredObject>(
     of: ObjectReference | ObjectInput,
-  ): Promise<T | undefined> {
+  ): Promise<Stored<T> | undefined> {
     return this.get<T>(of).catch((error: unknown) => {
-      if (error instanceof ApiError && error.code === 404) return undefined;
-      throw error;
+      if (!(error instanceof ApiError && error.code === 404)) throw error;
+      if (!this.#places.has(`${of.apiVersion} ${of.kind}`)) this.#warn(`find: ${error.message}`);
+      return undefined;
     });
   }
 
@@ -129,11 +166,12 @@ export class PlaneClient {
     apiVersion: string,
     kind: string,
     query: ListQuery = {},
-  ): Promise<T[]> {
+  ): Promise<Stored<T>[]> {
+    checkFields("option of list", query, LIST_QUERY, this.#warn);
     const { namespace = "", labelSelector, fieldSelector, asOf } = query;
     const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
     const found = await this.request("GET", path + queryOf({ labelSelector, fieldSelector, asOf }));
-    return (found as { items: T[] }).items.map((item) => ({ ...item, apiVersion, kind }));
+    return (found as { items: Stored<T>[] }).items.map((item) => ({ ...item, apiVersion, kind }));
   }
 
   /** All objects, then every change, until the loop is left or the client closed. Reconnects on failure. */
@@ -142,6 +180,7 @@ export class PlaneClient {
     kind: string,
     query: Omit<ListQuery, "asOf"> = {},
   ): AsyncGenerator<ObjectEvent<T>, void> {
+    checkFields("option of watch", query, WATCH_QUERY, this.#warn);
     const { namespace = "", labelSelector, fieldSelector } = query;
     const open = async (resourceVersion: string) => {
       const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
@@ -158,7 +197,11 @@ export class PlaneClient {
 
   /** Any request; resolves with the response's JSON, or with its text if it is not a JSON object. */
   async request(method: string, path: string, body?: unknown, contentType = JSON_TYPE): Promise<unknown> {
-    return contentOf(await textOf(await this.#client.open(method, path, body, contentType)));
+    const response = await this.#client.open(method, path, body, contentType);
+    for (const [, text = ""] of response.headers.warning?.matchAll(WARNING) ?? []) {
+      this.#warn(`${method} ${path.split("?")[0]}: ${text.replaceAll(/\\(.)/g, "$1")}`);
+    }
+    return contentOf(await textOf(response));
   }
 
   close(): void {
@@ -191,13 +234,28 @@ export class PlaneClient {
   /** CRDs are added while a test runs, so a cache miss calls discovery again. */
   async #placeOf(apiVersion: string | undefined, kind: string | undefined): Promise<Place> {
     if (!apiVersion || !kind) throw new ApiError(400, "BadRequest", "the object needs apiVersion and kind");
+    const discovered = this.#discovery?.();
+    // A CRD may have been created again with another scope or plural.
+    if (discovered !== this.#discovered) this.#places.clear();
+    this.#discovered = discovered;
     const key = `${apiVersion} ${kind}`;
     const known = this.#places.get(key);
     if (known !== undefined) return known;
     const root = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
-    const { resources } = (await this.request("GET", root)) as ResourceList;
+    const { resources } = (await this.request("GET", root).catch((error: unknown) => {
+      const isMissing = error instanceof ApiError && error.code === 404;
+      throw isMissing
+        ? new ApiError(404, error.reason, `${apiVersion} is not served: ${error.message}`)
+        : error;
+    })) as ResourceList;
     const resource = resources.find((one) => one.kind === kind && !one.name.includes("/"));
-    if (resource === undefined) throw new ApiError(404, "NotFound", `${apiVersion} has no kind ${kind}`);
+    if (resource === undefined) {
+      const nearest = suggestionFor(
+        kind,
+        resources.map((one) => one.kind),
+      );
+      throw new ApiError(404, "NotFound", `${apiVersion} has no kind ${kind}${nearest}`);
+    }
     const found: Place = { root, plural: resource.name, isNamespaced: resource.namespaced };
     this.#places.set(key, found);
     return found;

@@ -18,8 +18,11 @@ export interface PlaneKeys {
 
 /** The common name of its client certificate for aggregated API servers. */
 const FRONT_PROXY = "front-proxy-client";
-const ISSUER = "https://kubernetes.default.svc.cluster.local";
+/** Of service account tokens. */
+export const ISSUER = "https://kubernetes.default.svc.cluster.local";
 const MASTERS = ["system:masters"];
+/** Tests set the date that the API server sees, while TLS goes by the real one. */
+const ALWAYS = { notBefore: new Date(0), notAfter: new Date("9999-12-31T23:59:59Z") };
 
 /** A client's certificate. */
 export function issueClient(
@@ -44,7 +47,10 @@ export async function issuePlaneKeys(
   hosts: readonly string[],
   identities: readonly ClientIdentity[],
 ): Promise<PlaneKeys> {
-  const [authority, proxyCa] = await Promise.all([issueCa("quorate-ca"), issueCa("quorate-front-proxy-ca")]);
+  const [authority, proxyCa] = await Promise.all([
+    issueCa("quorate-ca", ALWAYS),
+    issueCa("quorate-front-proxy-ca", ALWAYS),
+  ]);
   const [serving, admin, proxy, kubelet, users] = await Promise.all([
     issueServer(authority, "kube-apiserver", hosts),
     issueClient(authority, { user: "quorate-admin", groups: MASTERS }),

@@ -42,6 +42,8 @@ export interface ControlPlaneOptions extends FaultOptions {
   readonly featureGates?: Switches;
   /** As `--runtime-config`: `{ "api/beta": true }`. */
   readonly runtimeConfig?: Switches;
+  /** Other flags of `quorate serve`: `["--enable-admission-plugins=AlwaysPullImages"]`. */
+  readonly flags?: readonly string[];
   /** The number of simulated nodes, with a scheduler and workload controllers; none by default. */
   readonly nodes?: number;
   /** With `nodes`: containers run the commands that their pods name, as processes of this machine. */

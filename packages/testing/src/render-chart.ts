@@ -7,9 +7,7 @@ import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
 import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import { objectJson } from "@quorate/object";
-import { rejectManifest } from "./manifest-files.ts";
-
-const LIMITS = { maxBuffer: 256 << 20, timeout: 60_000 };
+import { PROGRAM_LIMITS, rejectManifest } from "./manifest-files.ts";
 
 /** All objects of a chart as YAML, for a release `test`. `archive` is absent where `name` is its folder. */
 export async function renderChart(
@@ -25,7 +23,7 @@ export async function renderChart(
     await writeFile(valuesFile, objectJson(values));
     const flags = ["--include-crds", "--no-hooks", "--namespace=default", `--values=${valuesFile}`];
     const args = ["template", "test", chart, ...flags, `--kube-version=${KUBERNETES_RELEASE}`];
-    return (await promisify(execFile)("helm", args, LIMITS)).stdout;
+    return (await promisify(execFile)("helm", args, PROGRAM_LIMITS)).stdout;
   } catch (error) {
     const { code, stderr } = error as { code?: unknown; stderr?: string };
     const missing = "its templates need helm on the PATH; install it, or name what `helm template` prints";

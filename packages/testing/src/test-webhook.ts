@@ -1,6 +1,7 @@
 /** Admission webhooks that are functions in the test's process. */
 import { messageOf } from "@quorate/base";
-import { objectJson } from "@quorate/object";
+import { isObject, objectJson } from "@quorate/object";
+import type { Warn } from "./check-fields.ts";
 import type { Unchecked } from "./object-types.ts";
 import type { PlainObject } from "./plane-client.ts";
 
@@ -39,11 +40,18 @@ export async function responseOf(
   hook: TestWebhook,
   phase: WebhookPhase,
   request: WebhookRequest,
+  warn: Warn,
 ): Promise<object> {
   const { uid, object: sent, oldObject } = request;
   const object = structuredClone(sent ?? oldObject!);
   try {
     const result = await hook[phase]?.(object, request);
+    if (phase === "validate" && (typeof result === "string" || isObject(result))) {
+      warn("webhooks: the result of validate is ignored; to deny, throw or return false");
+    }
+    if (phase === "mutate" && result !== object && isObject(result) && "metadata" in result) {
+      warn("webhooks: the object that mutate returns is ignored; change its argument in place");
+    }
     if (phase === "validate" || !sent) return { uid, allowed: result !== false };
   } catch (error) {
     return { uid, allowed: false, status: { code: 403, reason: "Forbidden", message: messageOf(error) } };

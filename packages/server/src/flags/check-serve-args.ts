@@ -21,9 +21,11 @@ const OF_EACH_MEMBER: Readonly<Record<string, string>> = lookupTable({
   "--arbiter": "",
 });
 
-/** Returns the parsed flags. Throws BAD_FLAGS with the reason, which names the flag. */
-export function checkServeArgs(args: readonly string[]): Partial<ServeFlags> {
-  if (args.length === 0) return {};
+/** The flags, and the long names of those that were given. Throws what `rejection` returns. */
+export function parseServeArgs(
+  args: readonly string[],
+  rejection: (message: string) => Error,
+): { flags: ServeFlags; given: Set<string> } {
   const command = addServeFlags(new Command("serve")).allowExcessArguments(false).exitOverride();
   command.configureOutput({ writeErr: () => {}, writeOut: () => {} });
   try {
@@ -34,15 +36,22 @@ export function checkServeArgs(args: readonly string[]): Partial<ServeFlags> {
     const hint = error.code === "commander.excessArguments" ? "" : " (quorate serve --help lists them)";
     throw rejection(`${why}${hint}`);
   }
-  for (const option of command.options) {
-    const isGiven = command.getOptionValueSource(option.attributeName()) === "cli";
-    const other = OF_EACH_MEMBER[option.long ?? ""];
-    if (!isGiven || other === undefined) continue;
+  const given = command.options.filter((one) => command.getOptionValueSource(one.attributeName()) === "cli");
+  return { flags: command.opts(), given: new Set(given.map(({ long }) => long ?? "")) };
+}
+
+/** Returns the parsed flags. Throws BAD_FLAGS with the reason, which names the flag. */
+export function checkServeArgs(args: readonly string[]): Partial<ServeFlags> {
+  if (args.length === 0) return {};
+  const { flags, given } = parseServeArgs(args, rejection);
+  for (const name of given) {
+    const other = OF_EACH_MEMBER[name];
+    if (other === undefined) continue;
     const way = other === "" ? "leave it out" : `give ${other} in front of the --`;
-    throw rejection(`${option.long} is set for each of them: ${way}`);
+    throw rejection(`${name} is set for each of them: ${way}`);
   }
-  checkApiserverFlags(command.opts());
-  return command.opts();
+  checkApiserverFlags({ ...flags });
+  return flags;
 }
 
 function rejection(message: string): CodedError<"BAD_FLAGS"> {

@@ -161,7 +161,8 @@ function needsCertificates(flags: ServeFlags, isSecurePeer: boolean): boolean {
   return !clientCaFile || !tlsCertFile || !tokenKeys || (isSecurePeer && !peerCertFile);
 }
 
-function controllerSettingsOf(flags: ServeFlags, advertiseAddress: string): ControllerSettings {
+/** The settings of the built-in controllers. */
+export function controllerSettingsOf(flags: ServeFlags, advertiseAddress: string): ControllerSettings {
   const off = flags.enableGarbageCollector ? [] : ["-garbage-collector-controller"];
   // As in kube-apiserver, an address that nobody else can reach is not published.
   const isLoopback = advertiseAddress.startsWith("127.") || advertiseAddress === "::1";
