@@ -15,7 +15,7 @@ export interface Chart {
   readonly values?: object;
 }
 
-/** A `URL` object, as from `new URL("./crds", import.meta.url)`. */
+/** A `URL` object, `file:` or `http(s):`. */
 interface FileUrl {
   readonly href: string;
 }

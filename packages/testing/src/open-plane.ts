@@ -14,6 +14,7 @@ import { Baseline } from "./baseline.ts";
 import { checkFields } from "./check-fields.ts";
 import { checkFaultResource, checkWebhook, warnerOf } from "./check-names.ts";
 import { IdleHint } from "./idle-hint.ts";
+import { LateEvents } from "./late-events.ts";
 import { leadOnceWritten } from "./lead-once-written.ts";
 import { OrderedFaults } from "./ordered-faults.ts";
 import type { ControlPlane, ControlPlaneOptions, FaultOptions, PlaneUser } from "./plane.ts";
@@ -94,6 +95,14 @@ async function wire(
   const { url } = api.server;
   if (options.nodes) await startNodes(dependencies, url, atStop);
   const quietMs = options.nodes ? NODES_QUIET_MS : 0;
+  const lateEvents = options.nodes ? new LateEvents(kv) : undefined;
+  const reset = async (): Promise<void> => {
+    faults.book.clear();
+    // A reconcile in flight may write once more.
+    for (let round = 0; round < RESET_ROUNDS_MAX && (await baseline?.restore()); round++) {
+      await plane.settled();
+    }
+  };
   const timeoutOf = (given: { timeoutMs?: number } = {}) => {
     checkFields("option", given, { timeoutMs: 1 }, warn);
     return given.timeoutMs ?? WAIT_MS;
@@ -117,13 +126,7 @@ async function wire(
     },
     settled: (own) => untilSettled({ revision, clock, quietMs, timeoutMs: timeoutOf(own) }),
     until: (check, own) => untilTrue(check, timeoutOf(own)),
-    reset: async () => {
-      faults.book.clear();
-      // A reconcile in flight may write once more.
-      for (let round = 0; round < RESET_ROUNDS_MAX && (await baseline?.restore()); round++) {
-        await plane.settled();
-      }
-    },
+    reset: () => lateEvents?.during(reset) ?? reset(),
     fork: async (own = {}) => {
       checkFields("option of fork", own, { seed: 1, replay: 1 }, warn);
       return openPlane(forkOf(dependencies, api, own));

@@ -1,3 +1,5 @@
+// Runs in its own process: it changes the PATH.
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -12,6 +14,8 @@ const definition = (name: string) =>
   `apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: { name: ${name} }\n`;
 const namesIn = async (name: string) => (await readCrds(name)).map(({ metadata }) => metadata.name);
 
+const PATH = process.env["PATH"];
+const withKubectl = spawnSync("kubectl", ["kustomize", "--help"]).status === 0 ? test.serial : test.skip;
 // Whether this machine has a helm is not to matter.
 process.env["PATH"] = "/nowhere";
 
@@ -49,7 +53,7 @@ test("a chart gives its CRDs and those of its subcharts: as a folder, packed, by
   await t.throwsAsync(readManifests(file), { message: /its templates need helm on the PATH/ });
 });
 
-test("what is for kustomize is passed over, and YAML is read as kubectl reads it", async (t) => {
+test("without kustomize its files are skipped with a warning, and YAML is read as kubectl reads it", async (t) => {
   const folder = await folderOf(t, {
     "bases/a.yaml": definition("a"),
     "kustomization.yaml": "resources: [bases/a.yaml]",
@@ -57,6 +61,20 @@ test("what is for kustomize is passed over, and YAML is read as kubectl reads it
     "pod.yaml": "{ apiVersion: v1, kind: Pod, metadata: { name: 2024-01-01 }, mode: 0644 }",
   });
   t.deepEqual(await namesIn(folder), ["a"]);
-  t.like((await readManifests(folder))[1], { metadata: { name: "2024-01-01" }, mode: 0o644 });
+  const warnings: string[] = [];
+  const objects = await readManifests(folder, (text) => warnings.push(text));
+  t.like(objects[1], { metadata: { name: "2024-01-01" }, mode: 0o644 });
+  t.regex(warnings.join(), /needs kustomize or kubectl.*read without kustomization\.yaml/);
+  await t.throwsAsync(readManifests(join(folder, "kustomization.yaml")), { message: /needs kustomize/ });
   await t.throwsAsync(namesIn(join(folder, "pod.yaml")), { message: /has no CustomResourceDefinition/ });
+});
+
+withKubectl("a folder with a kustomization is read as kubectl apply -k reads it", async (t) => {
+  process.env["PATH"] = PATH;
+  t.teardown(() => Object.assign(process.env, { PATH: "/nowhere" }));
+  const folder = await folderOf(t, {
+    "kustomization.yaml": "{ resources: [a.yaml], namePrefix: x-, namespace: shop }",
+    "a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }",
+  });
+  t.like((await readManifests(folder))[0], { metadata: { name: "x-a", namespace: "shop" } });
 });

@@ -1,7 +1,10 @@
-import { mkdir, readFile, symlink } from "node:fs/promises";
-import { join } from "node:path";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { cp, mkdir, readdir, readFile, symlink } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import test from "ava";
 import { compile } from "./support/compile.ts";
+import { readDocExamples } from "./support/doc-examples.ts";
 import { installPackage, type Project, ROOT } from "./support/installed-package.ts";
 
 let project: Project;
@@ -10,28 +13,87 @@ test.before(async () => {
   project = await installPackage();
   const runners = join(project.folder, "examples", "node_modules");
   await mkdir(runners, { recursive: true });
-  for (const name of ["ava", "vitest"])
+  for (const name of ["ava", "vitest", "@jest", dirname("@kubernetes/client-node")])
     await symlink(join(ROOT, "node_modules", name), join(runners, name), "junction");
 });
 
 test.after.always(() => project?.remove());
 
-/** The README's example of the testing API, as it stands there. */
-async function readExample(): Promise<string> {
-  const readme = await readFile(join(ROOT, "README.md"), "utf8");
-  const [, code] = /```ts\n(import \{ startControlPlane \}[^`]+)```/.exec(readme) ?? [];
-  if (!code) throw new Error("README.md has no example of startControlPlane");
-  return code;
-}
+const DOC_EXAMPLES = await readDocExamples();
+const FILES_OF_EXAMPLES = {
+  "config/crd/a.yaml": `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: issuers.example.com }
+spec:
+  group: example.com
+  scope: Cluster
+  names: { plural: issuers, kind: Issuer }
+  versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]`,
+  "fixtures/issuer.yaml": "{ apiVersion: example.com/v1, kind: Issuer, metadata: { name: a } }",
+  "config/webhook/a.yaml":
+    "{ apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: { name: a } }",
+};
 
-test("the README's example runs as a module, typed or not", async (t) => {
-  const code = `${await readExample()}\nconsole.log(plane.url, jane.certificate.split("\\n")[0]);`;
-  for (const file of ["example.mjs", "example.ts"]) {
-    await project.write(file, code);
-    t.regex(await project.node("--disable-warning=MODULE_TYPELESS_PACKAGE_JSON", file), /^https:\/\/127/);
+// Serial: the other test of types writes the same tsconfig.json.
+test.serial("every example of the docs compiles with --strict", async (t) => {
+  for (const { file, code } of DOC_EXAMPLES) await project.write(join("examples", file), code);
+  const files = DOC_EXAMPLES.map(({ file }) => `examples/${file}`);
+  t.is(await compile(project, { module: "nodenext", files, types: ["node"], skipLibCheck: true }), "");
+});
+
+test("every example of the docs runs", async (t) => {
+  for (const [file, text] of Object.entries(FILES_OF_EXAMPLES)) {
+    await mkdir(dirname(join(project.folder, file)), { recursive: true });
+    await project.write(file, text);
   }
+  const { true: tests = [], false: others = [] } = Object.groupBy(DOC_EXAMPLES, ({ isTest }) => `${isTest}`);
+  t.deepEqual(tests.map(({ file }) => file).sort(), Object.keys(EXAMPLES).sort());
+  const imports = others.map(({ file }) => `await import("./examples/${file}");\n`);
+  await project.write("all.mjs", `${imports.join("")}console.log("done");\nprocess.exit();`);
+  t.regex(await project.node("all.mjs"), /done\n$/);
   t.regex(await readFile(join(project.folder, "kubeconfig"), "utf8"), /^current-context: /m);
 });
+
+test("a test that forgets stop() is told why it does not end", async (t) => {
+  await project.write("forgot.test.cjs", 'require("quorate").startControlPlane();');
+  const child = spawn(process.execPath, ["forgot.test.cjs"], { cwd: project.folder });
+  t.teardown(() => void child.kill());
+  t.regex(String(await once(child.stderr, "data")), /call stop\(\)/);
+});
+
+test("nothing has an install script, and LevelDB is there for every platform", async (t) => {
+  t.notRegex(await readFile(join(project.folder, "package-lock.json"), "utf8"), /hasInstallScript/);
+  const platforms = await readdir(join(project.folder, "node_modules/quorate/dist/prebuilds"));
+  for (const one of ["linux-x64", "linux-arm64", "darwin-x64+arm64", "win32-x64"])
+    t.true(platforms.includes(one));
+});
+
+const isAll = process.env["TEST_ALL"] === "1";
+const succeeds = (command: string) => spawnSync(command, { shell: true }).status === 0;
+const hasPython = succeeds(
+  `python3 -c "from importlib.metadata import version as v; v('kubernetes'); v('pytest')"`,
+);
+const PYTEST = "python3 -m pytest";
+/** By folder: the command, and whether it is run. Those that download or compile need TEST_ALL. */
+const LANGUAGES: Record<string, readonly [string, boolean]> = {
+  go: ["go test ./...", isAll && succeeds("go version")],
+  junit: ["mvn -B test", isAll && succeeds("mvn -v")],
+  pytest: hasPython
+    ? [PYTEST, true]
+    : [
+        `python3 -m pip install -q --target lib -r requirements.txt && PYTHONPATH=lib ${PYTEST} test_owner.py`,
+        isAll && succeeds("python3 -m pip -V"),
+      ],
+};
+
+for (const [name, [command, isRun]] of Object.entries(LANGUAGES)) {
+  (isRun ? test : test.skip)(`examples/${name} passes under test-env`, async (t) => {
+    await cp(join(ROOT, "examples", name), join(project.folder, name), { recursive: true });
+    const words = ["test-env", "--", "sh", "-c", `cd ${name} && ${command}`];
+    const output = await project.node("node_modules/quorate/bin/quorate.cjs", ...words);
+    t.regex(output, /^ok\s+example|2 passed|Tests run: 2, Failures: 0/m);
+  });
+}
 
 const NODE_TEST = { args: ["--test", "--test-reporter=tap"], passed: /^# pass 1$/m };
 const IN_JSON = /"numPassedTests":1,/;
@@ -55,11 +117,6 @@ const EXAMPLES = {
 
 for (const [file, { args, passed }] of Object.entries(EXAMPLES)) {
   test(`the example ${file} passes with its runner, as the docs have it`, async (t) => {
-    const pages = await Promise.all(
-      ["README.md", "docs/testing.md"].map((page) => readFile(join(ROOT, page))),
-    );
-    const [, code] = new RegExp(`\n// ${file}\n([^\`]+)`).exec(pages.join("")) ?? [];
-    await project.write(join("examples", file), code!);
     t.regex(await project.node(...args, `examples/${file}`), passed);
   });
 }

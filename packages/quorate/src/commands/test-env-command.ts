@@ -24,6 +24,7 @@ interface TestEnvFlags extends ServedApiFlags {
   readonly nodes: number;
   readonly realControllers: boolean;
   readonly seed: number;
+  readonly serveFlag?: string[];
   readonly trace?: string;
   readonly replay?: string;
 }
@@ -92,12 +93,13 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
   ]);
   // A list without a star runs only what it names.
   const controllers = flags.controllers === false ? ["-garbage-collector-controller"] : flags.controllers;
-  const { kubernetesVersion, ...options } = flags;
+  const { kubernetesVersion, serveFlag, ...options } = flags;
   const folder = await mkdtemp(join(tmpdir(), "quorate-test-env-"));
   try {
     const plane = await startControlPlane({
       ...options,
       version: kubernetesVersion,
+      flags: serveFlag,
       controllers,
       replay: replay ? await readTrace(replay) : undefined,
     }).catch((error: Error) => {
@@ -108,7 +110,7 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
       const kubeconfig = join(folder, "kubeconfig");
       await Promise.all([
         plane.writeKubeconfig(kubeconfig),
-        writeEnvtestAssets(folder, controllers, servedApiArgs(flags)),
+        writeEnvtestAssets(folder, controllers, [...servedApiArgs(flags), ...(serveFlag ?? [])]),
       ]);
       // An unwritable trace file is reported before the run, not after it.
       await writeTrace(trace, plane);
@@ -150,6 +152,11 @@ export function testEnvCommand(): Command {
       "port on which the command serves the webhooks",
       integer(1, 65_535),
       WEBHOOK_PORT,
+    )
+    .option(
+      "--serve-flag <flag>",
+      "a flag of quorate serve, as in --serve-flag=--event-ttl=5m; may be repeated",
+      (flag: string, before: string[] = []) => [...before, flag],
     )
     .option("--seed <number>", "seed of the random faults", integer(0), 1)
     .option("--trace <file>", "record the injected faults in this file")

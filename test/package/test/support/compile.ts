@@ -9,18 +9,20 @@ export interface CompileOptions {
   readonly files: readonly string[];
   /** As in tsconfig.json; none where absent. */
   readonly types?: readonly string[];
+  readonly skipLibCheck?: boolean;
 }
 
 /** What the compiler complains of; empty where all is well. */
 export async function compile(
   project: Project,
-  { module, files, types = [] }: CompileOptions,
+  { module, files, types = [], skipLibCheck = false }: CompileOptions,
 ): Promise<string> {
   const compilerOptions = {
     module,
     target: "es2022",
     strict: true,
-    skipLibCheck: false,
+    skipLibCheck,
+    checkJs: true,
     noEmit: true,
     types,
     typeRoots: [join(ROOT, "node_modules", "@types")],

@@ -1,0 +1,85 @@
+// Runs in its own process: it sets the date.
+import { mock } from "node:test";
+import test from "ava";
+import { startControlPlane } from "../src/control-plane.ts";
+
+const MAP = { apiVersion: "v1", kind: "ConfigMap" };
+const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };
+const crdOf = (scope: string) => ({
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: "widgets.example.com" },
+  spec: {
+    ...{ group: "example.com", scope, names: { plural: "widgets", kind: "Widget" } },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+  },
+});
+const warnings: string[] = [];
+mock.timers.enable({ apis: ["Date"], now: new Date("2020-01-01") });
+const plane = await startControlPlane({
+  nodes: 1,
+  flags: ["--enable-admission-plugins=AlwaysPullImages", "--watch-cache=false"],
+  objects: { apiVersion: "v1", kind: "Namespace", metadata: { name: "default", labels: { a: "b" } } },
+  log: (level, text) => void (level === "warn" && warnings.push(text)),
+});
+const { client } = plane;
+test.after.always(() => plane.stop());
+
+test.serial("flags of serve apply, or say why not", async (t) => {
+  const spec = { containers: [{ name: "a", image: "a:1" }] };
+  const pod = await client.create({ apiVersion: "v1", kind: "Pod", metadata: { name: "a" }, spec });
+  t.like(pod.spec.containers[0], { imagePullPolicy: "Always" });
+  t.true(warnings.includes("flags: --watch-cache has no effect"));
+  await t.throwsAsync(startControlPlane({ flags: ["--data-dir=x"] }), { message: /--data-dir is not supp/ });
+  await t.throwsAsync(startControlPlane({ flags: ["--event-tl=1m"] }), { message: /mean --event-ttl/ });
+});
+
+test.serial("an Event about an object that a reset has deleted does not stay", async (t) => {
+  const { metadata } = await client.create({ ...MAP, metadata: { name: "a" } });
+  await plane.reset();
+  const involvedObject = { ...MAP, name: "a", namespace: "default", uid: metadata.uid };
+  const event = await client.create({
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name: "a" },
+    involvedObject,
+  });
+  t.is(await client.find(event), undefined);
+});
+
+test.serial("a fixture updates an object that exists", async (t) => {
+  t.is((await client.get({ apiVersion: "v1", kind: "Namespace", name: "default" })).metadata.labels.a, "b");
+});
+
+test.serial("the client follows a CRD that is created again with another scope", async (t) => {
+  for (const scope of ["Namespaced", "Cluster"]) {
+    await client.create(crdOf(scope));
+    await plane.settled();
+    const { metadata } = await client.create({ ...WIDGET, metadata: { name: "a" } });
+    t.is(metadata.namespace, scope === "Cluster" ? undefined : "default");
+    await plane.reset();
+  }
+});
+
+test.serial("mistakes in calls get a warning", async (t) => {
+  await client.list("v1", "Pod", { labelSelecter: "a" } as never);
+  await client.find({ apiVersion: "v1", kind: "Configmap", name: "a" });
+  await plane.addWebhooks({ resources: ["configmaps"], mutate: (one) => ({ ...one }), validate: () => "no" });
+  await client.create({ ...MAP, metadata: { name: "a" }, date: {} });
+  for (const part of [
+    /labelSelector/,
+    /Configmap.*ConfigMap/,
+    /mutate returns/,
+    /of validate/,
+    /field "date"/,
+  ])
+    t.regex(warnings.join("\n"), part);
+});
+
+test.serial("objects get the date that the test sets, and certificates stay valid", async (t) => {
+  for (const year of ["2001", "2090"]) {
+    mock.timers.setTime(Date.parse(year));
+    const { metadata } = await client.create({ ...MAP, metadata: { name: year } });
+    t.is(metadata.creationTimestamp, `${year}-01-01T00:00:00Z`);
+  }
+});
