@@ -63,7 +63,7 @@ export async function issueCertificate(
 }
 
 /** A certificate for an existing key, as PEM. */
-export function certifyKey(ca: CertificateFiles, request: CertificateRequest, publicKey: KeyObject): string {
+export function certifyKey(ca: IssuingCa, request: CertificateRequest, publicKey: KeyObject): string {
   const period = ca.validity ?? validity(CERTIFICATE_DAYS);
   return signCertificate({ ...request, isCa: false, ...period, publicKey }, signerOf(ca));
 }

@@ -6,6 +6,7 @@ import { CodedError, lookupTable } from "@quorate/base";
 import { Command, CommanderError } from "commander";
 import { checkApiserverFlags } from "./apiserver-flags.ts";
 import { addServeFlags, type ServeFlags } from "./serve-flags.ts";
+import { suggestionFor } from "./suggestion.ts";
 
 /** What differs from member to member, and the flag of `quorate cluster` that decides it; "" for none. */
 const OF_EACH_MEMBER: Readonly<Record<string, string>> = lookupTable({
@@ -34,7 +35,10 @@ export function parseServeArgs(
     if (!(error instanceof CommanderError)) throw error;
     const why = error.message.replace(/^error: /, "");
     const hint = error.code === "commander.excessArguments" ? "" : " (quorate serve --help lists them)";
-    throw rejection(`${why}${hint}`);
+    // commander suggests nothing for `--name=value`.
+    const [, unknown] = /^unknown option '(--[^=']+)=/.exec(why) ?? [];
+    const names = command.options.map(({ long }) => long ?? "");
+    throw rejection(`${why}${hint}${unknown ? suggestionFor(unknown, names) : ""}`);
   }
   const given = command.options.filter((one) => command.getOptionValueSource(one.attributeName()) === "cli");
   return { flags: command.opts(), given: new Set(given.map(({ long }) => long ?? "")) };
