@@ -7,19 +7,19 @@ import { compile } from "./support/compile.ts";
 import { readDocExamples } from "./support/doc-examples.ts";
 import { installPackage, type Project, ROOT } from "./support/installed-package.ts";
 
+const DOC_EXAMPLES = await readDocExamples();
 let project: Project;
 
 test.before(async () => {
   project = await installPackage();
   const runners = join(project.folder, "examples", "node_modules");
   await mkdir(runners, { recursive: true });
-  for (const name of ["ava", "vitest", "@jest", dirname("@kubernetes/client-node")])
+  for (const name of ["ava", "vitest", "@jest", "@kubernetes"])
     await symlink(join(ROOT, "node_modules", name), join(runners, name), "junction");
 });
 
 test.after.always(() => project?.remove());
 
-const DOC_EXAMPLES = await readDocExamples();
 const FILES_OF_EXAMPLES = {
   "config/crd/a.yaml": `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
