@@ -13,7 +13,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs, promisify } from "node:util";
-import { startControlPlane } from "@quorate/testing/control-plane";
+import { startControlPlane } from "../packages/testing/src/control-plane.ts";
 
 const { values: flags, positionals: charts } = parseArgs({
   allowPositionals: true,

@@ -18,7 +18,8 @@ try {
     module.exports = require("node:module").createRequire(__filename)("classic-level/binding.js");
   } catch {
     const fix = "npm install classic-level@${version} compiles one";
-    throw new Error(\`no prebuilt LevelDB loads on \${process.platform}-\${process.arch}; \${fix}\`, { cause });
+    const platform = process.platform + "-" + process.arch;
+    throw new Error(\`no prebuilt LevelDB loads on \${platform}; \${fix}\`, { cause });
   }
 }`;
 

@@ -2,7 +2,8 @@
 import type { Project, SourceFile } from "./project.ts";
 
 /** Run or read by name, and imported by nobody. */
-const WITHOUT_IMPORT = /^(@types\/.+|@biomejs\/biome|@aws-cdk\/.+|node|turbo|typescript|vite)$/;
+const WITHOUT_IMPORT =
+  /^(@types\/.+|@biomejs\/biome|@aws-cdk\/.+|@kubernetes\/.+|node|turbo|typescript|vite)$/;
 
 /**
  * Dependencies that nothing imports. Those of the root are installed beside the package, whose build checks

@@ -1,8 +1,8 @@
 /**
- * Objects of clients that read JSON are stored as JSON, but kube-apiserver stores built-in kinds as protobuf and so accepts larger
- * ones: JSON escapes quotes, writes bytes in base64 and repeats field names. An object whose JSON is near the
- * store's request limit is therefore stored as protobuf. That needs no higher limit in the store or an
- * external etcd, and every release reads it (`read-foreign.ts`).
+ * kube-apiserver stores built-in kinds as protobuf and so accepts larger ones than fit as JSON, which escapes
+ * quotes, writes bytes in base64 and repeats field names. An object whose JSON is near the store's request
+ * limit is therefore stored as protobuf. That needs no higher limit in the store or an external etcd, and
+ * every release reads it (`read-foreign.ts`).
  */
 import { ETCD_DEFAULTS } from "@quorate/base";
 import { type JsonObject, parseJson, rememberStoredRawExtensions } from "@quorate/object";

@@ -127,6 +127,22 @@ test("an object whose JSON is beyond the store's limit is stored as protobuf", a
   t.deepEqual((await store.get("n", "a")).decode().data, { rows: "" });
 });
 
+test("a value in our protobuf keeps its bytes, and is served as it is", async (t) => {
+  const { kv, stores } = await openStores(t);
+  const value = Buffer.from(
+    "azhzAAoPCgJ2MRIJQ29uZmlnTWFwEh0KEwoBYRIAGgFuIgAqAXUyADgAQgASBgoBaxIBdg==",
+    "base64",
+  );
+  await kv.put({ key: Buffer.from("/registry/configmaps/n/a"), value });
+  const store = stores.store("", "configmaps");
+  const stored = await store.get("n", "a");
+  const metadata = { name: "a", namespace: "n", uid: "u", resourceVersion: String(stored.revision) };
+  t.truthy(stored.message);
+  t.like(JSON.parse(stored.json.toString()), { kind: "ConfigMap", metadata, data: { k: "v" } });
+  const same = await store.update("n", "a", (current) => current!, context("n"));
+  t.is(same.object.revision, stored.revision);
+});
+
 test("an unsafe deletion removes what can't be read, and nothing else", async (t) => {
   const { kv, configMaps } = await openStores(t);
   const remove = (name: string, dryRun = false) =>

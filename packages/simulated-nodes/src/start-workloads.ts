@@ -3,7 +3,7 @@
  * kube-scheduler. Like those they are API clients, so admission, quotas and policies apply to them. They
  * share their caches, and each writes under its own name.
  */
-import { type Log, messageOf } from "@quorate/base";
+import { type Log, lookupTable, messageOf } from "@quorate/base";
 import type { ApiClient, ApiEndpoint } from "@quorate/client";
 import { openApiClient } from "./open-api-client.ts";
 import { autoscalerController } from "./workloads/autoscalers.ts";
@@ -56,7 +56,7 @@ const SCALABLE = [
 ] as const;
 
 /** What kube-controller-manager and kube-scheduler do, by their names for it. */
-const CONTROLLERS: Readonly<Record<string, Start>> = {
+const CONTROLLERS: Readonly<Record<string, Start>> = lookupTable<Start>({
   "node-lifecycle-controller": (of, log) => new NodeLifecycleController(of("nodes"), of("leases"), log),
   "default-scheduler": (of, log, api) => {
     const [claims, namespaces] = [of("persistentvolumeclaims"), of("namespaces")];
@@ -93,14 +93,14 @@ const CONTROLLERS: Readonly<Record<string, Start>> = {
     endpointSliceController(of("services"), of("endpointslices"), of("pods"), log),
   "endpoints-controller": (of, log) => endpointsController(of("services"), of("endpoints"), of("pods"), log),
   "service-lb-controller": (of, log) => loadBalancerController(of("services"), log),
-};
+});
 
 /** What a cloud provider and a storage driver add to a kube-controller-manager. */
-const INFRASTRUCTURE: Readonly<Record<string, Start>> = {
+const INFRASTRUCTURE: Readonly<Record<string, Start>> = lookupTable<Start>({
   "service-lb-controller": CONTROLLERS["service-lb-controller"]!,
   "volume-provisioner": (of, log) =>
     externalProvisioner(of("persistentvolumeclaims"), of("persistentvolumes"), of("storageclasses"), log),
-};
+});
 
 /**
  * Run them once per cluster: they have no leader election. `ready` never rejects. With `realControllers`,

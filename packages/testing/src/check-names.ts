@@ -34,7 +34,7 @@ export function warnerOf({ log }: ControlPlaneOptions): Warn {
 export function checkOptions(options: ControlPlaneOptions, warn: Warn): void {
   checkFields("option", options, OPTIONS, warn);
   const { nodes = 0, runCommands } = options;
-  if (!(Number(nodes) >= 0)) warn(`nodes must be a number of nodes, not ${JSON.stringify(nodes)}`);
+  if (!(Number(nodes) >= 0)) warn(`nodes must be a number of nodes, not ${String(nodes)}`);
   if (runCommands && !nodes) warn("runCommands has no effect without nodes");
   if ("clock" in setTimeout) {
     warn("fake timers stall the control plane; fake only the date, as with toFake: ['Date']");

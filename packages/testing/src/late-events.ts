@@ -1,4 +1,4 @@
-/** Simulated nodes record Events without waiting for them, so one can arrive after the reset of its object. */
+/** Simulated nodes don't wait for their Events, so one can arrive after the reset of its object. */
 
 import { type Kv, textOf } from "@quorate/mvcc";
 import { objectIn, parseJson, stringIn } from "@quorate/object";

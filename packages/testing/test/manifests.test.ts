@@ -53,7 +53,7 @@ test("a chart gives its CRDs and those of its subcharts: as a folder, packed, by
   await t.throwsAsync(readManifests(file), { message: /its templates need helm on the PATH/ });
 });
 
-test("without kustomize its files are skipped with a warning, and YAML is read as kubectl reads it", async (t) => {
+test("without kustomize its files are skipped with a warning; YAML is read as by kubectl", async (t) => {
   const folder = await folderOf(t, {
     "bases/a.yaml": definition("a"),
     "kustomization.yaml": "resources: [bases/a.yaml]",

@@ -30,8 +30,9 @@ spec:
   names: { plural: issuers, kind: Issuer }
   versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]`,
   "fixtures/issuer.yaml": "{ apiVersion: example.com/v1, kind: Issuer, metadata: { name: a } }",
-  "config/webhook/a.yaml":
-    "{ apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: { name: a } }",
+  "config/webhook/a.yaml": `apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata: { name: a }`,
 };
 
 // Serial: the other test of types writes the same tsconfig.json.
@@ -81,7 +82,7 @@ const LANGUAGES: Record<string, readonly [string, boolean]> = {
   pytest: hasPython
     ? [PYTEST, true]
     : [
-        `python3 -m pip install -q --target lib -r requirements.txt && PYTHONPATH=lib ${PYTEST} test_owner.py`,
+        `python3 -m pip install -q -t lib -r requirements.txt && PYTHONPATH=lib ${PYTEST} test_owner.py`,
         isAll && succeeds("python3 -m pip -V"),
       ],
 };

@@ -128,7 +128,7 @@ export function upgradeExtensionsDeployment(deployment: JsonObject): void {
   upgradeDeployment(deployment);
 }
 
-/** A v1alpha1 subject has an `apiVersion` for its `apiGroup`, and the user `*` is all who are authenticated. */
+/** A v1alpha1 subject has an `apiVersion` for its `apiGroup`, and the user `*` is everybody authenticated. */
 export function upgradeBinding(binding: JsonObject): void {
   for (const subject of listOf(binding.subjects)) {
     if (subject.kind === "User" && subject.name === "*")

@@ -1,6 +1,7 @@
 /**
  * One object revision in the watch cache: its served bytes, in JSON or protobuf as it is stored, plus the few
- * decoded values that selectors needed. Everything is computed on first use and then shared by get, list and watch.
+ * decoded values that selectors needed. Everything is computed on first use and then shared by get, list
+ * and watch.
  */
 
 import { BytePool, messageOf } from "@quorate/base";

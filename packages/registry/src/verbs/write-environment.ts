@@ -57,8 +57,8 @@ export interface WriteEnvironment {
   readonly dryObject: (key: string, object: KubernetesObject) => CachedObject;
   readonly cached: (key: string) => CachedObject | undefined;
   /**
-   * A stored object, decoded, in the version that the verbs work on; a fresh copy. `isSparse` says that few of
-   * its fields will be read, and changes only the cost.
+   * A stored object, decoded, in the version that the verbs work on; a fresh copy. `isSparse` says that few
+   * of its fields will be read, and changes only the cost.
    */
   readonly decode: (object: CachedObject, isSparse?: boolean) => KubernetesObject | Promise<KubernetesObject>;
   /**

@@ -6,7 +6,7 @@ import { type FeatureGateSettings, FeatureGates } from "@quorate/base/feature-ga
 import { builtinSchema, isConvertible } from "@quorate/kinds";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 
-/** By `api/all`, `api/ga`, `api/beta`, `api/alpha`, `<group>/<version>` and `<group>/<version>/<resource>`. */
+/** By `api/all`, `api/ga`, `api/beta`, `api/alpha`, `<group>/<version>[/<resource>]`. */
 export type RuntimeConfig = Readonly<Record<string, boolean>>;
 
 /** The settings that choose which API is served; all absent: kube-apiserver's defaults. */

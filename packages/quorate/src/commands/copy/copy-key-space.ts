@@ -48,7 +48,7 @@ export interface CopyReport {
 }
 
 const DELETE_KEYS = 1_000;
-/** Time for the target's API servers to see the marker and finish writing; later writes fail the comparison. */
+/** Time for the target's API servers to see the marker and finish writing; later writes fail the check. */
 const SETTLE_MS = 500;
 const NO_LEASE = { id: 0n, isNew: false };
 
