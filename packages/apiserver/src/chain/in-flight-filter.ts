@@ -1,6 +1,7 @@
 /**
  * Tracks all requests in flight: rejects new ones during shutdown, times out those past their deadline, and
- * reports when all are done. One sweep checks all deadlines, so a request needs no timer.
+ * reports when all are done. One sweep checks all deadlines, so a request needs no timer. It sees a request
+ * without a deadline only once, so open watches cost it nothing.
  */
 import { type Clock, PassingMap, type Timer } from "@quorate/base";
 import { serviceUnavailable, timeout, tooManyRequests } from "@quorate/object";
@@ -17,6 +18,8 @@ const RETRY_AFTER_SECONDS = 5;
 export class InFlightFilter implements Filter {
   readonly #clock: Clock;
   readonly #exchanges = new PassingMap<Exchange>();
+  /** Those that a sweep has found without a deadline; they are no longer among `#exchanges`. */
+  readonly #longRunning = new Set<Exchange>();
   readonly #sendsRetryAfter: boolean;
   #sweep: Timer | undefined;
   #isDraining = false;
@@ -29,7 +32,7 @@ export class InFlightFilter implements Filter {
   }
 
   get size(): number {
-    return this.#exchanges.size;
+    return this.#exchanges.size + this.#longRunning.size;
   }
 
   apply(exchange: Exchange): void {
@@ -44,14 +47,14 @@ export class InFlightFilter implements Filter {
   }
 
   finish(exchange: Exchange): void {
-    this.#exchanges.delete(exchange.serial);
-    if (this.#exchanges.size === 0) this.#whenIdle?.();
+    if (!this.#exchanges.delete(exchange.serial)) this.#longRunning.delete(exchange);
+    if (this.size === 0) this.#whenIdle?.();
   }
 
   /** From now on new requests are rejected; resolves when the last one has ended. */
   drain(): Promise<void> {
     this.#isDraining = true;
-    if (this.#exchanges.size === 0) return Promise.resolve();
+    if (this.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       this.#whenIdle = resolve;
     });
@@ -59,18 +62,30 @@ export class InFlightFilter implements Filter {
 
   /** Ends tunnels and followed logs, which would never end by themselves. */
   endTunnels(): void {
-    for (const exchange of this.#exchanges.values()) exchange.endWell?.();
+    for (const exchange of this.#all()) exchange.endWell?.();
   }
 
   /** Aborts all remaining requests. */
   abortAll(): void {
-    for (const exchange of this.#exchanges.values()) exchange.abort();
+    for (const exchange of this.#all()) exchange.abort();
+  }
+
+  *#all(): Iterable<Exchange> {
+    yield* this.#exchanges.values();
+    yield* this.#longRunning;
   }
 
   readonly #onSweep = (): void => {
     this.#sweep = undefined;
     const now = this.#clock.now();
-    for (const exchange of this.#exchanges.values()) if (now >= exchange.deadlineAt) expire(exchange);
+    for (const exchange of this.#exchanges.values()) {
+      if (now >= exchange.deadlineAt) expire(exchange);
+      else if (exchange.deadlineAt === Number.POSITIVE_INFINITY) {
+        // Safety: a deadline is set in the turn in which the request arrives, or never.
+        this.#exchanges.delete(exchange.serial);
+        this.#longRunning.add(exchange);
+      }
+    }
     if (this.#exchanges.size > 0) this.#sweep = this.#clock.setTimer(SWEEP_MS, this.#onSweep);
   };
 }

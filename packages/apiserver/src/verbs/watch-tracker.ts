@@ -1,6 +1,9 @@
 /**
  * Tracks all open watches with one timer: requests a bookmark from each once a minute and shortly before its
  * timeout, ends those that have timed out, and ends all on shutdown.
+ *
+ * The watches of one connection get their periodic bookmarks together, so that these share one TLS record.
+ * Connections are filed by the tick at which they are next due, and a tick touches no others.
  */
 import type { Clock, Timer } from "@quorate/base";
 
@@ -8,9 +11,11 @@ const TICK_MS = 250;
 const ENDING_STEP_MS = 100;
 /** kube-apiserver's lowest rate of ending watches at shutdown: 200 a second. */
 const ENDS_A_STEP_MIN = 20;
-const BOOKMARK_EVERY_MS = 60_000;
+const BOOKMARK_EVERY_TICKS = 60_000 / TICK_MS;
 /** The last bookmark comes this long before the end, so that it is sure to arrive. */
-const LAST_BOOKMARK_MS = 2_000;
+const LAST_BOOKMARK_TICKS = 2_000 / TICK_MS;
+/** Bound: watches that are visited in one turn of the event loop, plus the rest of one connection's. */
+const VISITED_MAX = 1_024;
 
 /** A watch as the tracker sees it. */
 export interface TrackedWatch {
@@ -19,17 +24,25 @@ export interface TrackedWatch {
   end(): void;
 }
 
-interface Entry {
-  readonly watch: TrackedWatch;
-  readonly endsAt: number;
+/** The watches of one connection. Times are in ticks. */
+interface Group {
+  readonly connection: object;
+  /** When each one ends. */
+  readonly watches: Map<TrackedWatch, number>;
   bookmarkAt: number;
+  /** No watch needs anything before then. */
+  dueAt: number;
 }
 
 /** All open watches of a server. */
 export class WatchTracker {
   readonly #clock: Clock;
-  readonly #entries = new Map<TrackedWatch, Entry>();
-  #tick: Timer | undefined;
+  readonly #groupOf = new Map<TrackedWatch, Group>();
+  readonly #byConnection = new Map<object, Group>();
+  readonly #byTick = new Map<number, Set<Group>>();
+  /** No group is due before this tick. */
+  #nextTick = 0;
+  #timer: Timer | undefined;
   #isClosed = false;
 
   constructor(clock: Clock) {
@@ -37,22 +50,43 @@ export class WatchTracker {
   }
 
   get size(): number {
-    return this.#entries.size;
+    return this.#groupOf.size;
   }
 
-  /** `lifeMs` from now the watch is ended. */
-  add(watch: TrackedWatch, lifeMs: number): void {
+  /** `lifeMs` from now the watch is ended. `connection` is any object that identifies its connection. */
+  add(watch: TrackedWatch, lifeMs: number, connection: object = watch): void {
     if (this.#isClosed) {
       watch.end();
       return;
     }
-    const endsAt = this.#clock.now() + lifeMs;
-    this.#entries.set(watch, { watch, endsAt, bookmarkAt: this.#nextBookmark(endsAt) });
-    this.#tick ??= this.#clock.setTimer(TICK_MS, this.#onTick);
+    const nowMs = this.#clock.now();
+    const now = Math.floor(nowMs / TICK_MS);
+    if (this.#timer === undefined) {
+      this.#nextTick = now;
+      this.#scheduleTick();
+    }
+    let group = this.#byConnection.get(connection);
+    if (group === undefined) {
+      const bookmarkAt = now + BOOKMARK_EVERY_TICKS;
+      group = { connection, watches: new Map(), bookmarkAt, dueAt: bookmarkAt };
+      this.#byConnection.set(connection, group);
+      this.#file(group, bookmarkAt);
+    }
+    const endsAt = Math.ceil((nowMs + lifeMs) / TICK_MS);
+    group.watches.set(watch, endsAt);
+    this.#groupOf.set(watch, group);
+    const dueAt = Math.max(nextDue(endsAt, Math.ceil(nowMs / TICK_MS)), now + 1);
+    if (dueAt < group.dueAt) this.#file(group, dueAt);
   }
 
   remove(watch: TrackedWatch): void {
-    this.#entries.delete(watch);
+    const group = this.#groupOf.get(watch);
+    if (group === undefined) return;
+    this.#groupOf.delete(watch);
+    group.watches.delete(watch);
+    if (group.watches.size > 0) return;
+    this.#byConnection.delete(group.connection);
+    this.#unfile(group);
   }
 
   /**
@@ -61,40 +95,75 @@ export class WatchTracker {
    */
   close(gracePeriodMs = 0): void {
     this.#isClosed = true;
-    this.#tick?.cancel();
+    this.#timer?.cancel();
     const steps = Math.max(1, Math.floor(gracePeriodMs / ENDING_STEP_MS));
-    const aStep = Math.max(ENDS_A_STEP_MIN, Math.ceil(this.#entries.size / steps));
+    const aStep = Math.max(ENDS_A_STEP_MIN, Math.ceil(this.size / steps));
     const step = (): void => {
       let left = aStep;
-      for (const watch of this.#entries.keys()) {
+      for (const watch of this.#groupOf.keys()) {
         if (left-- === 0) break;
-        this.#entries.delete(watch);
+        this.remove(watch);
         watch.end();
       }
-      if (this.#entries.size > 0) this.#clock.setTimer(ENDING_STEP_MS, step);
+      if (this.size > 0) this.#clock.setTimer(ENDING_STEP_MS, step);
     };
     step();
   }
 
+  #scheduleTick(): void {
+    this.#timer = this.#clock.setTimer(TICK_MS - (this.#clock.now() % TICK_MS), this.#onTick);
+  }
+
   readonly #onTick = (): void => {
-    this.#tick = undefined;
-    const now = this.#clock.now();
-    for (const entry of this.#entries.values()) {
-      if (now >= entry.endsAt) {
-        this.#entries.delete(entry.watch);
-        entry.watch.end();
-      } else if (now >= entry.bookmarkAt) {
-        entry.watch.requestBookmark();
-        entry.bookmarkAt = this.#nextBookmark(entry.endsAt);
+    const now = Math.floor(this.#clock.now() / TICK_MS);
+    let visited = 0;
+    for (; this.#nextTick <= now && this.size > 0; this.#nextTick++) {
+      for (const group of this.#byTick.get(this.#nextTick) ?? []) {
+        if (visited >= VISITED_MAX) {
+          this.#timer = this.#clock.setTimer(0, this.#onTick);
+          return;
+        }
+        visited += group.watches.size;
+        this.#visit(group, now);
       }
     }
-    if (this.#entries.size > 0) this.#tick = this.#clock.setTimer(TICK_MS, this.#onTick);
+    this.#timer = undefined;
+    if (this.size > 0) this.#scheduleTick();
   };
 
-  #nextBookmark(endsAt: number): number {
-    const now = this.#clock.now();
-    const last = endsAt - LAST_BOOKMARK_MS;
-    if (now + BOOKMARK_EVERY_MS < last) return now + BOOKMARK_EVERY_MS;
-    return last > now ? last : Number.POSITIVE_INFINITY;
+  #visit(group: Group, now: number): void {
+    const isBookmarkDue = group.bookmarkAt <= now;
+    if (isBookmarkDue) group.bookmarkAt = now + BOOKMARK_EVERY_TICKS;
+    let dueAt = group.bookmarkAt;
+    for (const [watch, endsAt] of group.watches) {
+      if (endsAt <= now) {
+        this.remove(watch);
+        watch.end();
+        continue;
+      }
+      const lastAt = endsAt - LAST_BOOKMARK_TICKS;
+      if (lastAt <= now ? lastAt >= group.dueAt : isBookmarkDue) watch.requestBookmark();
+      dueAt = Math.min(dueAt, nextDue(endsAt, now));
+    }
+    if (group.watches.size > 0) this.#file(group, dueAt);
   }
+
+  #file(group: Group, dueAt: number): void {
+    this.#unfile(group);
+    group.dueAt = dueAt;
+    const groups = this.#byTick.get(dueAt);
+    if (groups) groups.add(group);
+    else this.#byTick.set(dueAt, new Set([group]));
+  }
+
+  #unfile(group: Group): void {
+    const groups = this.#byTick.get(group.dueAt);
+    if (groups?.delete(group) && groups.size === 0) this.#byTick.delete(group.dueAt);
+  }
+}
+
+/** The tick of a watch's last bookmark, or of its end once that has passed. */
+function nextDue(endsAt: number, now: number): number {
+  const lastAt = endsAt - LAST_BOOKMARK_TICKS;
+  return lastAt > now ? lastAt : endsAt;
 }

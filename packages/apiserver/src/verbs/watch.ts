@@ -59,7 +59,7 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
       },
     };
     const stream = new WatchWriter(watch, sink, encode, observer);
-    api.watches.add(stream, lifeMs(request, parsed.timeoutSeconds));
+    api.watches.add(stream, lifeMs(request, parsed.timeoutSeconds), exchange.request.socket);
     stream.start();
     letOthersIn(request);
   });
