@@ -15,6 +15,8 @@ import { type FileDescriptors, processDescriptors } from "./file-descriptors.ts"
 const FIRST_REQUEST_MS = 60_000;
 /** Bound: log lines about the limit. */
 const WARN_EVERY_MS = 10_000;
+/** From this share of a budget on, the log says how to raise it; evictions begin at seven eighths. */
+const WARNING = { share: 3 / 4, everyMs: 600_000 } as const;
 /** Bound: connections that are checked for idleness to admit one new connection. */
 const IDLE_PROBES_MAX = 64;
 
@@ -33,6 +35,7 @@ export class ConnectionBudget {
   #sweep: NodeJS.Timeout | undefined;
   #warn: (message: string) => void = () => {};
   #warnedAt = -Infinity;
+  #warnedEarlyAt = -Infinity;
   #dropped = 0;
 
   constructor(descriptors: FileDescriptors, kind: "client" | "peer", firstRequestMs = FIRST_REQUEST_MS) {
@@ -99,6 +102,7 @@ export class ConnectionBudget {
   /** Reserves one descriptor until `release`; false if none is free. */
   acquire(): boolean {
     const open = Atomics.add(this.#descriptors.open, this.#counter, 1) + 1;
+    if (open > this.#max * WARNING.share) this.#warnEarly(open);
     const share = this.#max / 8;
     const holdsMany = this.#pending.size + this.#established.size >= share;
     if (open <= (holdsMany ? this.#max - share : this.#max)) return true;
@@ -149,14 +153,25 @@ export class ConnectionBudget {
     if (this.#pending.delete(socket) || this.#established.delete(socket)) this.release();
   }
 
+  #warnEarly(open: number): void {
+    const now = performance.now();
+    if (now - this.#warnedEarlyAt < WARNING.everyMs) return;
+    this.#warnedEarlyAt = now;
+    this.#warn(`${open} ${this.#kind} connections are open; ${this.#advice}`);
+  }
+
+  get #advice(): string {
+    const { limit } = this.#descriptors;
+    return `a limit of ${limit} open files allows ${this.#max}, raise it with LimitNOFILE or ulimit -n`;
+  }
+
   #noteDropped(): void {
     this.#dropped++;
     const now = performance.now();
     if (now - this.#warnedAt < WARN_EVERY_MS) return;
     this.#warnedAt = now;
     this.#warn(
-      `too many ${this.#kind} connections: ${this.#dropped} closed or refused so far; a limit of ` +
-        `${this.#descriptors.limit} open files allows ${this.#max}, raise it with LimitNOFILE or ulimit -n`,
+      `too many ${this.#kind} connections: ${this.#dropped} closed or refused so far; ${this.#advice}`,
     );
   }
 }

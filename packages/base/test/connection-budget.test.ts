@@ -29,7 +29,7 @@ test("a limit is shared out as docs/limits.md says", (t) => {
   t.like(shareOutDescriptors(Infinity), { clientsMax: Infinity, peersMax: 1_024 });
 });
 
-test("busy connections stay and further ones are rejected, with one line in the log", async (t) => {
+test("busy connections stay and further ones are rejected, with a warning before and one line after", async (t) => {
   const { descriptors, budget } = budgets();
   const lines: string[] = [];
   budget.logTo((line) => lines.push(line));
@@ -37,7 +37,8 @@ test("busy connections stay and further ones are rejected, with one line in the 
   t.deepEqual([openOf(sockets.slice(0, 16)), openOf(sockets.slice(16))], [16, 0]);
   t.throws(() => budget.connect(() => new Socket()), { code: "TOO_MANY_CONNECTIONS" });
   t.is(openOf(admit(new ConnectionBudget(descriptors, "peer"), 5)), 5, "peers have their own");
-  t.is(lines.length, 1);
+  t.is(lines.length, 2);
+  t.regex(lines[0]!, /^13 client connections are open; .* allows 16, raise it with LimitNOFILE/);
   await Promise.all(sockets.slice(0, 16).map((socket) => once(socket.destroy(), "close")));
   t.is(descriptors.open[0], 0);
 });

@@ -36,3 +36,15 @@ test("HeapProfiler.collectGarbage collects", (t) => {
     process.stdout.write(String(garbage.deref()));`;
   t.deepEqual(run("give-back-memory.ts", code), { stdout: "undefined", stderr: "" });
 });
+
+test("a heap that nears its limit is reported with the option that raises it, before the process ends", (t) => {
+  const module = JSON.stringify(new URL("../src/process/heap-warning.ts", import.meta.url).href);
+  const script = `const { warnOfFullHeap } = await import(${module});
+    warnOfFullHeap((message) => { console.log(message); process.exit(0); });
+    const held = [];
+    setInterval(() => held.push(new Array(100_000).fill(0)), 1);`;
+  const args = ["--max-old-space-size=64", "--max-semi-space-size=1", "--input-type=module", "-e", script];
+  const { stdout, status } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  t.is(status, 0);
+  t.regex(stdout, /of its limit of 67 MiB.*NODE_OPTIONS=--max-old-space-size=134/);
+});

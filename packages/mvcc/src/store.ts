@@ -450,22 +450,22 @@ export class Store implements StoreState {
   /** Whether it exceeds its quota: the driver then raises the NOSPACE alarm, and later clears it. */
   get isOverQuota(): boolean {
     // Compacted history that is only pinned for a copy does not count.
-    return this.#isAbove(1) && !this.#compaction.isHeld;
+    return this.quotaUse > 1 && !this.#compaction.isHeld;
   }
 
   /** Whether it holds so much that an active alarm should stay: it would be raised again at once. */
   get isNearQuota(): boolean {
-    return this.#isAbove(QUOTA_RELIEF);
+    return this.quotaUse > QUOTA_RELIEF;
   }
 
   /** Whether an alarm is active and the history has kept growing, to twice the quota. */
   get isFarOverQuota(): boolean {
-    return this.#outOfSpace && this.#isAbove(2);
+    return this.#outOfSpace && this.quotaUse > 2;
   }
 
-  #isAbove(share: number): boolean {
-    const quotaBytes = this.#options.quotaBytes || ETCD_DEFAULTS.quotaBytes;
-    return quotaBytes > 0 && this.#valueBytes > quotaBytes * share;
+  /** The share of the quota that its records take; 0 without a quota. */
+  get quotaUse(): number {
+    return Math.max(0, this.#valueBytes / (this.#options.quotaBytes || ETCD_DEFAULTS.quotaBytes));
   }
 
   /** Adds a revision's record to the batch, the subs of a revision in order; for RevisionWriter. */

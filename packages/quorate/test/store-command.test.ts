@@ -179,10 +179,12 @@ test("a start that can't be ends in a line and a code: 2 for the command line, 1
 
 test("from twice the quota on a put is rejected, and a transaction that grows nothing is not", async (t) => {
   const args = [...aloneFlags(join(await temporaryFolder(t), "data")), "--quota-backend-bytes=50000"];
-  const url = await startStore(t, args).readyUrl();
+  const store = startStore(t, args);
+  const url = await store.readyUrl();
   let taken = 0;
   while (taken < 10_000 && (await put(url, "a", "x".repeat(10_000))) === 200) taken++;
   t.true(taken >= 10);
+  t.is((await store.line("raise --quota-backend-bytes")).level, "warn");
   t.is(await put(url, "a", "x"), 429);
   const body = JSON.stringify({ success: [{ request_put: { key: btoa("a") } }] });
   t.is((await fetch(`${url}/v3/kv/txn`, { method: "POST", body })).status, 200);

@@ -3,9 +3,14 @@
  * its live data, and V8 does not collect until there is work. It pauses the thread once, for 40 ms (the
  * replica) to 140 ms (the API server), and shrinks its young generation.
  */
+import { getHeapStatistics } from "node:v8";
+
+/** Bound: the pause grows with the heap. A larger one holds cached objects, and little would be gained. */
+const HEAP_BYTES_MAX = 96 << 20;
 
 /** Never fails: a Node that was built without the inspector keeps its garbage a little longer. */
 export async function giveBackMemory(): Promise<void> {
+  if (getHeapStatistics().used_heap_size > HEAP_BYTES_MAX) return;
   try {
     const { Session } = await import("node:inspector");
     const session = new Session();

@@ -1,6 +1,7 @@
 /** `quorate serve`: one member in this process, until it is asked to stop or can't go on. */
 import { startTimer } from "@quorate/base";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
+import { warnOfFullHeap } from "@quorate/host/heap-warning";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { isClusterMember, reportToParent } from "@quorate/host/member-report";
 import { notifySystemd } from "@quorate/host/service-manager";
@@ -26,6 +27,7 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
   const log = openLog(flags.logLevel ?? levelOfVerbosity(flags.v ?? 0), options.name, options.logFormat);
   for (const warning of options.warnings) log.warn(warning);
   if (ignored.length > 0) log.warn({ flags: ignored }, "flags of kube-apiserver without effect here");
+  warnOfFullHeap((message) => log.warn(message));
   const start = options.externalStore
     ? (await import("@quorate/server/start-external-member")).startExternalMember
     : startMember;

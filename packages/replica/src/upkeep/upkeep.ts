@@ -18,6 +18,9 @@ import { SpaceQuorum } from "./space-quorum.ts";
 import { SpaceReclaimer } from "./space-reclaimer.ts";
 import { SpaceReport } from "./space-report.ts";
 
+/** From this share of the quota on, the member warns. */
+const QUOTA_WARNING = { share: 0.8, everyMs: 600_000 } as const;
+
 /** What the upkeep needs of the replica. */
 export interface UpkeepOptions {
   readonly options: ReplicaOptions;
@@ -42,6 +45,7 @@ export class Upkeep {
   readonly #space: SpaceGuard | undefined;
   readonly #reclaimer: SpaceReclaimer;
   readonly #corruption: CorruptionCheck;
+  #nextQuotaWarningAt = 0;
 
   constructor(upkeep: UpkeepOptions) {
     this.#options = upkeep;
@@ -104,6 +108,7 @@ export class Upkeep {
     this.#space?.tick(now, this.#options.writtenBytes());
     if (this.isShortOfSpace) this.#options.state().store.endCopies();
     this.#reclaimer.tick();
+    this.#warnOfQuota(now);
     this.spaceQuorum.tick(isLeading);
     if (!hasLeader) return;
     this.#spaceReport.tick(now, this.isShortOfSpace);
@@ -111,6 +116,16 @@ export class Upkeep {
     this.#promotion?.tick(now);
     this.#compactor?.tick(now, isLeading);
     this.#corruption.tick(now, isLeading);
+  }
+
+  #warnOfQuota(now: number): void {
+    const { quotaUse } = this.#options.state().store;
+    if (quotaUse < QUOTA_WARNING.share || now < this.#nextQuotaWarningAt) return;
+    this.#nextQuotaWarningAt = now + QUOTA_WARNING.everyMs;
+    this.#options.note(
+      `the store is at ${Math.floor(quotaUse * 100)} % of its quota, above which it rejects growth: ` +
+        "raise --quota-backend-bytes, or compact more often",
+    );
   }
 
   /** The hash of this member's data at a revision, 0: the newest; yields between slices. */

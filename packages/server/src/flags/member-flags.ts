@@ -58,7 +58,7 @@ export const MEMBER_FLAGS: readonly FlagRow[] = [
     integer(50, 50_000),
   ],
   ["--snapshot-count <entries>", "applied entries between Raft log truncations", integer(100), 10_000],
-  ["--quota-backend-bytes <bytes>", "storage quota; above it puts are rejected (0: 2 GiB)", integer(0), 0],
+  ["--quota-backend-bytes <bytes>", "storage quota; above it puts are rejected (0: 8 GiB)", integer(0), 0],
 ];
 
 /** Quorate's own. */

@@ -84,7 +84,7 @@ export interface MemberOptions {
   };
   /** Applied entries between Raft log truncations. */
   readonly snapshotCount: number;
-  /** Absent: the store's default. */
+  /** Absent: 8 GiB. */
   readonly quotaBytes?: number;
   /** Continuous backup; absent: off. */
   readonly backup?: BackupSettings;

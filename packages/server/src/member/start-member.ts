@@ -27,6 +27,12 @@ import {
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
 
+/**
+ * The largest quota that etcd recommends. Its default of 2 GiB is too little for the 150,000 pods that
+ * Kubernetes supports, with their history since the last compaction.
+ */
+const QUOTA_BYTES = 8 * 2 ** 30;
+
 const LAST_WORD_MS = 2_000;
 
 /** A member whose replica runs. */
@@ -96,9 +102,9 @@ async function openReplica(
     heartbeatMs: peers.heartbeatMs,
     electionMs: peers.isElectionMeasured ? undefined : peers.electionMs,
     snapshotCount: options.snapshotCount,
-    quotaBytes: options.quotaBytes,
+    quotaBytes: options.quotaBytes ?? QUOTA_BYTES,
     backup: options.backup,
-    note: (line) => log.info({ part: "replica" }, line),
+    note: (line) => log[line.includes("--quota-backend-bytes") ? "warn" : "info"]({ part: "replica" }, line),
     leaderChanged: (leader) => leaders.changed(leader),
   });
 }

@@ -9,6 +9,7 @@ import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import { EventLoopDelay } from "@quorate/host/event-loop-delay";
 import { failureLine } from "@quorate/host/failure-line";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
+import { warnOfFullHeap } from "@quorate/host/heap-warning";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { MetricsRegistry } from "@quorate/metrics/registry";
@@ -50,6 +51,7 @@ async function start(settings: WorkerSettings): Promise<void> {
   const { level, member, format } = settings.logging;
   logger = openLog(level, member, format).child({ worker: settings.number });
   const log: Log = (level, message, fields) => logger![level](fields ?? {}, message);
+  warnOfFullHeap((message) => log("warn", message));
   const { kv, closed } = await connectKvSocket(settings.socket);
   void closed.then(() => {
     if (isStopping) return;

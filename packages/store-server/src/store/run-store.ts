@@ -181,6 +181,7 @@ function logNote(line: string, log: StoreLog): void {
   // Compat: etcd's log message for rejected peers, which operators search for.
   if (line.startsWith("a peer connection"))
     log.warn("rejected connection on peer endpoint", { caller, error: line });
+  else if (line.includes("--quota-backend-bytes")) log.warn(line, { caller });
   else log.info(line, { caller });
 }
 
