@@ -1,5 +1,7 @@
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { connect } from "node:http2";
+import { get } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -28,7 +30,7 @@ test.after.always(async () => {
 async function userOf(user: string) {
   const { certificate: cert, key } = await plane.issueClient({ user });
   clients.push(new ApiClient({ ...cluster.endpoint, cert, key }, { backoffMs: [] }));
-  return { client: clients.at(-1)!, cert };
+  return { client: clients.at(-1)!, cert, key };
 }
 
 async function undo(what: string, more = {}, client = admin): Promise<string> {
@@ -105,13 +107,28 @@ test("claims get their retained volumes, Jobs new selectors, Services free addre
   t.deepEqual((spec as { claimRef: unknown }).claimRef, { namespace: "shop", name: "a" });
 });
 
-test("a revoked certificate loses its watch and is rejected until an administrator lifts that", async (t) => {
+test("a revoked certificate loses its watches and is rejected until an administrator lifts that", async (t) => {
   const [first, second, editor] = [await userOf("jane"), await userOf("jane"), await userOf("editor")];
   const roleRef = { kind: "ClusterRole", name: "cluster-admin" };
   const binding = { metadata: { name: "jane" }, roleRef, subjects: [{ kind: "User", name: "jane" }] };
   await admin.call("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding);
   const watch = (await first.client.open("GET", `${MAPS}?watch=1`)).resume();
-  const ended = once(watch, "error");
+  const tls = { ca: plane.authority, cert: first.cert, key: first.key };
+  const session = connect(plane.url, tls).on("error", () => {});
+  const stream = session.request({ ":path": `${MAPS}?watch=1` }).on("error", () => {});
+  await once(stream.resume(), "response");
+  const upgrade = { connection: "Upgrade", upgrade: "websocket", origin: plane.url };
+  const headers = {
+    ...upgrade,
+    "sec-websocket-version": "13",
+    "sec-websocket-key": btoa("0123456789abcdef"),
+  };
+  const [, webSocket] = await once(get(`${plane.url}${MAPS}?watch=1`, { ...tls, headers }), "upgrade");
+  const ended = Promise.all(
+    [watch, session, webSocket.resume()].map(
+      (one) => new Promise((resolve) => one.on("error", () => {}).once("close", resolve)),
+    ),
+  );
   const file = join(folder, "jane.crt");
   await writeFile(file, `\ufeff${first.cert.replaceAll("\n", "\r\n")}`);
   await t.throwsAsync(revoke(first.client, cluster, { file }), { message: /that you are using/ });

@@ -72,6 +72,19 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
   });
 }
 
+/** The object in a decrypted value of a built-in resource, in whichever encoding it was stored. */
+export function decodeStoredValue(
+  schema: SchemaRegistry,
+  resource: ResourceTable,
+  value: Uint8Array,
+): KubernetesObject {
+  const { kind, storage } = resource;
+  const own = foreignReader(schema, resource)(value);
+  if (!isProtobuf(own)) return parseJson(own.toString()) as KubernetesObject;
+  const object = decodeProtobuf(schema, own, { ...storage, kind }) as unknown as KubernetesObject;
+  return { ...object, kind, apiVersion: apiVersionOf(storage.group, storage.version) };
+}
+
 /**
  * Only our JSON keeps the line breaks of a RawExtension, and the `kind` of a StatefulSet's claim templates.
  * kube-apiserver stores CRDs as JSON too.

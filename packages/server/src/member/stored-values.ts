@@ -2,7 +2,7 @@
 import { openDecrypter } from "@quorate/encryption";
 import { builtinSchema } from "@quorate/kinds";
 import { type KubernetesObject, parseJson } from "@quorate/object";
-import { foreignReader } from "@quorate/registry";
+import { decodeStoredValue } from "@quorate/registry";
 import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { readEncryptionSettings } from "../flags/encryption-flags.ts";
 
@@ -47,7 +47,8 @@ export async function openStoredValues(
         throw new Error("it is encrypted at rest: give the cluster's --encryption-provider-config");
       }
       const table = findTable(resource);
-      return parseJson((table ? foreignReader(schema, table)(plain) : plain).toString()) as KubernetesObject;
+      if (table) return decodeStoredValue(schema, table, plain);
+      return parseJson(plain.toString()) as KubernetesObject;
     },
     close: () => decrypter?.close(),
   };

@@ -56,7 +56,8 @@ async function undo(api: UndoApi, past: Past, target: Target, request: UndoReque
   const revision = given ?? revisionBeforeDeletion(await past.changes(target), target);
   if (revision === undefined) {
     const source = request.from ? "backup" : "history";
-    const fix = `${request.from ? "" : "for an older one give --from, and "}to revert a change give --to-time`;
+    const older = request.from ? "" : "for an older one give --from, and ";
+    const fix = `${older}to revert a change give --to-time`;
     throw new CodedError("NO_HISTORY", `the ${source} has no deletion of ${what}: ${fix}`);
   }
   // Custom resources can be read only while their CRD exists, so missing CRDs take a round of their own.

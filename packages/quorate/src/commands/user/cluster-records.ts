@@ -20,7 +20,7 @@ const CSRS = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
 const ATTEMPTS_MAX = 10;
 
 /** A ConfigMap of kube-system; undefined if there is none. */
-export async function findSystemConfigMap(client: ApiClient, name: string): Promise<JsonObject | undefined> {
+async function findSystemConfigMap(client: ApiClient, name: string): Promise<JsonObject | undefined> {
   try {
     return await client.get(`${CONFIG_MAPS}/${name}`);
   } catch (error) {
