@@ -60,8 +60,13 @@ test("the procedures undo the deletion of a Helm release, and revoke a user's ce
   await run(`${helm} upgrade web chart --set greeting=bye,replicas=4`);
 
   await run(`${helm} uninstall web --wait`);
-  t.regex(await run("quorate status"), /Backup to/);
-  await run(`quorate undo helm-release/web -n shop --from backups ${encrypted} --yes`);
+  const fromBackup = (attempts: number): Promise<string> =>
+    run(`quorate undo helm-release/web -n shop --from backups ${encrypted} --yes`).catch((error: Error) => {
+      // The backup is about a second behind.
+      if (attempts > 1 && error.message.includes("has no deletion")) return fromBackup(attempts - 1);
+      throw error;
+    });
+  await fromBackup(10);
   t.regex(await run(`${helm} list`), /web\s+shop\s+2\s+.*\sdeployed/);
   t.is(await run(`${kubectl} get widgets -o name`), "widget.example.com/w\n");
 
