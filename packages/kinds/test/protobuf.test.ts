@@ -113,7 +113,7 @@ test("a list made of encoded items has the bytes of the list encoded at once", (
 
 test("a watch frame is a length, then an event around the object", (t) => {
   const object = encodeProtobuf(schema, configMap, small);
-  const frame = encodeWatchFrame("ADDED", object);
+  const frame = encodeWatchFrame("ADDED", configMap, unwrapProtobuf(object).message);
   t.is(frame.readUInt32BE(0), frame.length - 4);
   t.is(frame.subarray(4, 11).toString("latin1"), "\n\u0005ADDED");
   t.deepEqual(frame.subarray(frame.length - object.length), object);

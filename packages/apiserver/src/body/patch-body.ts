@@ -71,6 +71,8 @@ export class PatchBody {
   readonly #changesOwnership: boolean;
   readonly #hasFloats: boolean;
   #unused: unknown;
+  /** It is a strategic merge patch of nothing but `metadata` and `status`, as a kubelet's is. */
+  readonly sparesSpec: boolean;
 
   /** Throws a 400 where `bytes` are not JSON. `kind` is that of the object that it is applied to. */
   constructor(
@@ -91,6 +93,9 @@ export class PatchBody {
     requireShape(patch.type, this.#unused);
     if (patch.type === "json") decodeJsonPatch(this.#unused);
     this.#changesOwnership = patch.type === "json" || namesOwnership(this.#unused);
+    this.sparesSpec =
+      patch.type === "strategic" &&
+      Object.keys(this.#unused as object).every((key) => key === "metadata" || key === "status");
     this.#ownErrors = this.#validation === "Ignore" ? [] : this.#errorsIn(this.#unused, members);
   }
 
@@ -131,8 +136,8 @@ export class PatchBody {
     if (isObject(marked)) check(this.#api, marked, this.#kind, (message) => this.#reject(patched, message));
   }
 
-  /** The second half of `apply`. */
-  decode(patched: JsonValue): KubernetesObject {
+  /** The second half of `apply`. `spec` is a checked one that was left out of the base. */
+  decode(patched: JsonValue, spec?: JsonObject): KubernetesObject {
     const { kind } = this.#kind;
     if (typeof patched !== "object" || patched === null || Array.isArray(patched)) {
       throw this.#reject(patched, `the patched value is not a ${kind}`);
@@ -162,6 +167,7 @@ export class PatchBody {
       const reject = (all: string) => this.#reject(patched, `strict decoding error: ${all}`);
       report(this.#exchange, errors, this.#validation, reject);
     }
+    if (spec !== undefined) checked.object.spec = spec;
     return withDefaults(this.#api, checked.object, this.#kind);
   }
 

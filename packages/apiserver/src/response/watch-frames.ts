@@ -4,7 +4,7 @@
  */
 import { type GroupVersionKind, goJson, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { StoredObject, WatchEvent, WatchEventType } from "@quorate/registry";
-import { encodeProtobuf, encodeWatchFrame, type SchemaRegistry, wrapProtobuf } from "@quorate/schema";
+import { encodeProtobuf, encodeWatchFrame, type SchemaRegistry, unwrapProtobuf } from "@quorate/schema";
 import type { FrameEncoder } from "../verbs/watch-writer.ts";
 import type { MediaType } from "./media-type.ts";
 import { PARTIAL, partialJson, type ResourceCodec } from "./resource-codec.ts";
@@ -43,7 +43,7 @@ export function frameEncoder(
   const { encoding, form } = media;
   if (form === "Table") return tableEncoder(codec, options);
   const key = `${encoding} ${form || codec.apiVersion}${form && media.metaVersion}`;
-  const encode = encoding === "protobuf" ? protobufFrame(schema, codec, media) : jsonFrames(codec, media);
+  const encode = encoding === "protobuf" ? protobufFrame(codec, media) : jsonFrames(codec, media);
   return (event) => (event.type === "ERROR" ? errorFrame(schema, event, encoding) : event.frame(key, encode));
 }
 
@@ -54,18 +54,18 @@ function jsonFrames(codec: ResourceCodec, media: MediaType): Encode {
   return (type, object) => jsonFrame(type, partialJson(codec.metadataJson(object), media.metaVersion));
 }
 
-function protobufFrame(_schema: SchemaRegistry, codec: ResourceCodec, media: MediaType): Encode {
+function protobufFrame(codec: ResourceCodec, media: MediaType): Encode {
   if (media.form === "") {
-    return (type, object) => encodeWatchFrame(type, wrapProtobuf(codec.resource, codec.message(object)));
+    return (type, object) => encodeWatchFrame(type, codec.resource, codec.message(object));
   }
   const kind = { ...PARTIAL, version: media.metaVersion };
-  return (type, object) => encodeWatchFrame(type, wrapProtobuf(kind, codec.partialMessage(object)));
+  return (type, object) => encodeWatchFrame(type, kind, codec.partialMessage(object));
 }
 
 function errorFrame(schema: SchemaRegistry, event: WatchEvent, encoding: MediaType["encoding"]): Buffer {
   if (encoding !== "protobuf") return jsonFrame("ERROR", event.object.json);
   const status = event.object.decode() as unknown as JsonObject;
-  return encodeWatchFrame("ERROR", encodeProtobuf(schema, STATUS, status));
+  return encodeWatchFrame("ERROR", STATUS, unwrapProtobuf(encodeProtobuf(schema, STATUS, status)).message);
 }
 
 /** Compat: only the first table of a stream has the column definitions. */

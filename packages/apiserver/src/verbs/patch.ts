@@ -1,6 +1,6 @@
 /** PATCH of an object, its status or another part that has the object's kind. */
 
-import type { KubernetesObject } from "@quorate/object";
+import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { bindNamespace } from "@quorate/object";
 import { toStorage } from "../body/decode-object.ts";
 import { apiForBody } from "../body/listed-objects.ts";
@@ -28,17 +28,23 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(options), now: context.now };
+  // Safety: the spec is shared with the current state, so no plugin must be able to change it.
+  const sharesSpec = () =>
+    patch.sparesSpec &&
+    request.subresource?.name === "status" &&
+    !api.admission.mutates({ operation: "UPDATE", resource, subresource: "status" });
   const { object } = await request.enterStore().update(
     request.namespace,
     request.name,
     async (current) => {
       const live = codec.versioned(current as KubernetesObject);
       const { pacer } = exchange;
-      const base = patch.copyOf(live);
+      const spec = sharesSpec() ? (live.spec as JsonObject | undefined) : undefined;
+      const base = patch.copyOf(spec ? { ...live, spec: {} } : live);
       if (pacer.isLarge) await pacer.pause();
       const merged = patch.merge(base);
       if (pacer.isLarge) await pacer.pause();
-      const patched = patch.decode(merged);
+      const patched = patch.decode(merged, spec);
       if (pacer.isLarge) await pacer.pause();
       bindNamespace(patched, request.namespace);
       requireName(patched, request.name);

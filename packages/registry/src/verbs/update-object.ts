@@ -61,6 +61,7 @@ interface Origin {
 const TRIES_MAX = 100;
 /** Bound: warnings about the errors of a stored object. */
 const STORED_ERRORS_SHOWN_MAX = 10;
+const ENVELOPE_BYTES_MAX = 100;
 
 /** Updates an object, or creates it if that is allowed. */
 export async function updateObject(
@@ -289,6 +290,8 @@ function isSameMessage(
   stored: Buffer,
 ): boolean {
   const object = origin.object!;
+  // Most changes show in the length, of which the envelope and the resourceVersion are a small part.
+  if (Math.abs(stored.length - object.bytes) > ENVELOPE_BYTES_MAX) return false;
   const written = writer.unstoredObject(key, object.revision, stored);
   if (written.bytes !== object.bytes) return false;
   if (written.message!.equals(object.message!)) return true;

@@ -38,13 +38,18 @@ export function encodeProtobuf(schema: SchemaRegistry, gvk: GroupVersionKind, ob
  * it.
  */
 export function wrapProtobuf(gvk: GroupVersionKind, message: Uint8Array): Buffer {
+  return wrapInto(Buffer.allocUnsafe(wrappedBytes(gvk, message)), 0, gvk, message);
+}
+
+function wrappedBytes(gvk: GroupVersionKind, { length }: Uint8Array): number {
+  return envelopeNames(gvk).length + itemHeadBytes(length) + length + ENVELOPE_TAIL.length;
+}
+
+function wrapInto(bytes: Buffer, start: number, gvk: GroupVersionKind, message: Uint8Array): Buffer {
   const names = envelopeNames(gvk);
-  const bytes = Buffer.allocUnsafe(
-    names.length + itemHeadBytes(message.length) + message.length + ENVELOPE_TAIL.length,
-  );
-  bytes.set(names);
+  bytes.set(names, start);
   // The message has the number in its envelope that items have in a list.
-  const at = writeItemHead(bytes, names.length, message.length);
+  const at = writeItemHead(bytes, start + names.length, message.length);
   bytes.set(message, at);
   bytes.set(ENVELOPE_TAIL, at + message.length);
   return bytes;
@@ -185,19 +190,16 @@ export function writeVarint(into: Buffer | number[], at: number, value: number):
   return place;
 }
 
-/** A frame of a protobuf watch: four bytes of length (big endian), then the event with its encoded object. */
-export function encodeWatchFrame(eventType: string, object: Uint8Array): Buffer {
-  const writer = new BackwardWriter();
-  const before = writer.length;
-  writer.raw(object);
-  writer.unsigned(object.length);
-  writer.byte(TAG_1_BYTES);
-  writer.unsigned(writer.length - before);
-  writer.byte(TAG_2_BYTES);
-  writer.string(eventType);
-  writer.byte(TAG_1_BYTES);
-  const length = Buffer.alloc(4);
-  length.writeUInt32BE(writer.length);
-  writer.raw(length);
-  return writer.finish();
+/** A frame of a protobuf watch: four bytes of length (big endian), then the event with its object. */
+export function encodeWatchFrame(eventType: string, gvk: GroupVersionKind, message: Uint8Array): Buffer {
+  const objectBytes = wrappedBytes(gvk, message);
+  const rawBytes = itemHeadBytes(objectBytes) + objectBytes;
+  const eventBytes = 2 + eventType.length + itemHeadBytes(rawBytes) + rawBytes;
+  const frame = Buffer.allocUnsafe(4 + eventBytes);
+  let at = frame.writeUInt32BE(eventBytes);
+  frame[at++] = TAG_1_BYTES;
+  frame[at++] = eventType.length;
+  at = writeItemHead(frame, at + frame.write(eventType, at, "latin1"), rawBytes);
+  frame[at++] = TAG_1_BYTES;
+  return wrapInto(frame, writeVarint(frame, at, objectBytes), gvk, message);
 }
