@@ -31,9 +31,10 @@ export function admittedStores(stores: ObjectStores, admission: FindAdmission, u
     get revision() {
       return stores.revision;
     },
-    findRevisionAt: (wallMs) => stores.findRevisionAt(wallMs),
+    findRevisionAt: (wallMs, resource) => stores.findRevisionAt(wallMs, resource),
     ageMs: () => stores.ageMs(),
     latest: () => stores.latest(),
+    alignCaches: () => stores.alignCaches(),
     image: () => stores.image(),
     ready: () => stores.ready(),
     close: () => stores.close(),

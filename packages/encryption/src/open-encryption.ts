@@ -40,12 +40,18 @@ export interface EncryptionOptions {
   readonly source: ConfigurationSource;
 }
 
-/** An encrypted store in use. */
-export interface RunningEncryption {
+/** An encrypted store. */
+export interface EncryptedStore {
   /** Values are in the clear here. */
   readonly kv: Kv;
   /** Whether what is stored under a key would be written in another way now. */
   isStale(key: string): Promise<boolean>;
+}
+
+/** The encrypted main store, and the configuration in use. */
+export interface RunningEncryption extends EncryptedStore {
+  /** Encrypts another store by the same configuration and its reloads. */
+  encrypt(stored: Kv): EncryptedStore;
   /** The health checks, under kube-apiserver's names. */
   readonly checks: readonly { readonly name: string; readonly check: () => Promise<void> }[];
   close(): void;
@@ -62,13 +68,20 @@ export async function openEncryption(
 ): Promise<RunningEncryption> {
   const { meter: given, serverId = "" } = options;
   const meter = given ? encryptionMetrics(given, serverId) : noEncryptionMeter;
-  const dependencies = { clock, log, meter, recovered: () => kv?.rereadUnreadable() };
+  const inUse: EncryptedKv[] = [];
+  const recovered = (): void => {
+    for (const kv of inUse) kv.rereadUnreadable();
+  };
+  const dependencies = { clock, log, meter, recovered };
   const open = ({ content }: ConfigurationFile): Promise<EncryptionRules> =>
     EncryptionRules.open(readEncryptionConfiguration(content, settings.isReloaded), dependencies);
-  let kv: EncryptedKv | undefined;
   let rules = await open(settings);
-  kv = new EncryptedKv(stored, new KeyResources(schema, `${root}/`), rules, log);
-  const inUse = kv;
+  const resources = new KeyResources(schema, `${root}/`);
+  const encrypt = (plain: Kv): EncryptedStore => {
+    const kv = new EncryptedKv(plain, resources, rules, log);
+    inUse.push(kv);
+    return { kv, isStale: (key) => kv.isStale(key) };
+  };
   meter.configured(settings.hash);
   const apply = async (file: ConfigurationFile): Promise<void> => {
     const next = await open(file);
@@ -79,7 +92,7 @@ export async function openEncryption(
       throw error;
     }
     const former = rules;
-    inUse.replaceRules(next);
+    for (const kv of inUse) kv.replaceRules(next);
     rules = next;
     clock.setTimer(GRACE_MS, () => former.close());
   };
@@ -100,8 +113,8 @@ export async function openEncryption(
     : undefined;
   const hasPlugins = rules.plugins.length > 0;
   return {
-    kv,
-    isStale: (key) => inUse.isStale(key),
+    ...encrypt(stored),
+    encrypt,
     checks: [
       ...(hasPlugins || reloader ? [{ name: "kms-providers", check: () => checkPlugins(rules) }] : []),
       ...(reloader ? [{ name: `poststarthook/${RELOAD_HOOK}`, check: async () => {} }] : []),

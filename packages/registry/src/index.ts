@@ -24,5 +24,6 @@ export type {
   WatchOptions,
   WriteContext,
 } from "./resource-store.ts";
+export type { ObjectKv, StoreOverride } from "./store-backend.ts";
 export type { StoredObject } from "./stored-object.ts";
 export type { ConversionRequest, ConvertObjects } from "./versions/object-converter.ts";

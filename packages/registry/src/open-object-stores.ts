@@ -1,27 +1,23 @@
 /**
- * Opens all stores of one server over one Kv: one change feed, one watch cache for each key prefix, and the
+ * Opens all stores of one server: one change feed for each Kv, one watch cache for each key prefix, and the
  * stores on top (`store-directory.ts`). The schema is updated from the CRDs in the feed.
  */
 
 import { type Clock, CodedError, type Random, type Timer } from "@quorate/base";
-import type { Kv } from "@quorate/mvcc";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 import type { CacheImage } from "./cache/cache-image.ts";
-import { ChangeFeed } from "./cache/change-feed.ts";
-import { CacheFreshness } from "./cache-freshness.ts";
 import { CrdSchemaSync } from "./crd/crd-schema-sync.ts";
 import { openServiceHooks } from "./kinds/open-service-hooks.ts";
 import { statusOfKvError } from "./kv-status.ts";
-import { LeasePool } from "./lease-pool.ts";
 import type { WriteObserver } from "./object-writer.ts";
 import type { ObjectStores, ResourceExtent, ResourceStatistics, ResourceStore } from "./resource-store.ts";
+import { type ObjectKv, openStoreBackend, type StoreBackend, type StoreOverride } from "./store-backend.ts";
 import { STORE_DEFAULTS } from "./store-defaults.ts";
 import { StoreDirectory } from "./store-directory.ts";
 import type { ConvertObjects } from "./versions/object-converter.ts";
 
 /** The stores' dependencies and flags. */
-export interface ObjectStoresOptions {
-  readonly kv: Kv;
+export interface ObjectStoresOptions extends ObjectKv {
   readonly schema: SchemaRegistry;
   readonly clock: Clock;
   readonly random: Random;
@@ -42,11 +38,8 @@ export interface ObjectStoresOptions {
   readonly nodePorts?: { readonly first: number; readonly last: number };
   /** Calls conversion webhooks; absent: CRDs that have one serve only their storage version. */
   readonly convert?: ConvertObjects;
-  /**
-   * Whether the value of a key would be stored differently now (key rotation); a no-op update then rewrites
-   * it.
-   */
-  readonly isStale?: (key: string) => Promise<boolean>;
+  /** Other Kvs, each for some built-in resources (--etcd-servers-overrides); not together with `image`. */
+  readonly overrides?: readonly StoreOverride[];
   /** Called before each write to the store; throws to reject that write. */
   readonly requireWritable?: (() => void) | undefined;
   /** Returns the observer of a resource's writes to the store; absent: they are not timed. */
@@ -57,7 +50,8 @@ export interface ObjectStoresOptions {
 const STATE_TTL_MS = 300_000;
 /** An index that no list has used for this long is dropped. */
 const INDEX_TTL_MS = 15 * 60_000;
-const REQUEST_TIMEOUT_MS = 10_000;
+const SERVICES_PREFIX = "/registry/services/specs/";
+const ROLE_BINDINGS_PREFIX = "/registry/clusterrolebindings/";
 
 /** Starts to load at once; `ready` resolves when that is done. Does not own its dependencies. */
 export function openObjectStores(options: ObjectStoresOptions): ObjectStores {
@@ -66,8 +60,12 @@ export function openObjectStores(options: ObjectStoresOptions): ObjectStores {
 
 class KvObjectStores implements ObjectStores {
   readonly #clock: Clock;
-  readonly #feed: ChangeFeed;
-  readonly #freshness: CacheFreshness;
+  readonly #main: StoreBackend;
+  /** The main one first. */
+  readonly #backends: StoreBackend[];
+  readonly #backendOf: (keyPrefix: string) => StoreBackend;
+  /** The backend of RBAC, whose staleness clients are warned of. */
+  readonly #ofRoles: StoreBackend;
   readonly #directory: StoreDirectory;
   readonly #started: Promise<void>;
   #statesTimer: Timer | undefined;
@@ -75,10 +73,19 @@ class KvObjectStores implements ObjectStores {
   #isClosed = false;
 
   constructor(options: ObjectStoresOptions) {
-    const { kv, clock, schema, random, serviceCidrs, nodePorts, convert, isStale } = options;
+    const { clock, schema, random, serviceCidrs, nodePorts, convert, overrides = [] } = options;
     const root = `${options.root ?? STORE_DEFAULTS.root}/`;
-    const feed = new ChangeFeed(kv, clock, root);
-    const freshness = new CacheFreshness(feed, clock, options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS);
+    this.#main = openStoreBackend(options, root, options);
+    this.#backends = [this.#main];
+    const overridden = new Map<string, StoreBackend>();
+    for (const override of overrides) {
+      const backend = openStoreBackend(override, root, options);
+      this.#backends.push(backend);
+      for (const keyPrefix of override.keyPrefixes) overridden.set(keyPrefix, backend);
+    }
+    const backendOf = (keyPrefix: string) => overridden.get(keyPrefix) ?? this.#main;
+    this.#backendOf = backendOf;
+    this.#ofRoles = backendOf(ROLE_BINDINGS_PREFIX);
     const started = () => this.#started;
     const crds = new CrdSchemaSync(
       schema,
@@ -86,25 +93,21 @@ class KvObjectStores implements ObjectStores {
       () => this.#scheduleSync(),
     );
     this.#clock = clock;
-    this.#feed = feed;
-    this.#freshness = freshness;
     this.#directory = new StoreDirectory({
-      kv,
+      backendOf,
       schema,
       clock,
       random,
       root,
-      feed,
-      freshness,
       started,
       convert,
-      isStale,
       requireWritable: options.requireWritable,
       observeWrites: options.observeWrites,
-      eventLeases: new LeasePool(kv, clock, options.eventTtlSeconds ?? STORE_DEFAULTS.eventTtlSeconds),
       onChangeOf: (resource) => (isCrdResource(resource) ? (key) => crds.changed(key) : undefined),
     });
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);
+    // Node ports are written in the transaction of their Service, so they are in its Kv.
+    const { kv, feed } = backendOf(SERVICES_PREFIX);
     this.#directory.open(
       openServiceHooks({
         kv,
@@ -120,10 +123,15 @@ class KvObjectStores implements ObjectStores {
         loaded: started,
       }),
     );
-    feed.onRebuilt(() => {
-      for (const watcher of this.#directory.watchers()) watcher.displace();
-    });
-    this.#started = options.image ? feed.startFrom(options.image) : feed.start();
+    for (const backend of this.#backends) {
+      backend.feed.onRebuilt(() => {
+        for (const watcher of this.#directory.watchersOn(backend)) watcher.displace();
+      });
+    }
+    const { image } = options;
+    this.#started = image
+      ? this.#main.feed.startFrom(image)
+      : Promise.all(this.#backends.map((backend) => backend.feed.start())).then(() => undefined);
     this.#started.catch(() => undefined);
     this.#scheduleStates();
   }
@@ -137,19 +145,26 @@ class KvObjectStores implements ObjectStores {
   }
 
   get revision(): number {
-    return this.#feed.revision;
+    let sum = 0;
+    for (const { feed } of this.#backends) sum += feed.revision;
+    return sum;
   }
 
-  findRevisionAt(wallMs: number): number | undefined {
-    return this.#feed.findRevisionAt(wallMs);
+  findRevisionAt(wallMs: number, { keyPrefix }: ResourceTable): number | undefined {
+    return this.#backendOf(keyPrefix).feed.findRevisionAt(wallMs);
   }
 
   ageMs(): number {
-    return this.#freshness.ageMs();
+    return this.#ofRoles.freshness.ageMs();
   }
 
   async latest(): Promise<void> {
-    await this.#freshness.latest();
+    await this.#main.freshness.latest();
+  }
+
+  async alignCaches(): Promise<void> {
+    if (this.#backends.length > 1)
+      await Promise.all(this.#backends.map(({ freshness }) => freshness.latest()));
   }
 
   findExtent(resource: ResourceTable): ResourceExtent | undefined {
@@ -173,7 +188,7 @@ class KvObjectStores implements ObjectStores {
   }
 
   image(): CacheImage {
-    return this.#feed.image();
+    return this.#main.feed.image();
   }
 
   ready(): Promise<void> {
@@ -185,7 +200,7 @@ class KvObjectStores implements ObjectStores {
     this.#statesTimer?.cancel();
     const closed = statusOfKvError(new CodedError("STOPPED", "the stores are closed"));
     for (const watcher of this.#directory.watchers()) watcher.fail(closed);
-    this.#feed.close();
+    for (const { feed } of this.#backends) feed.close();
   }
 
   /** Ends the watches of removed resources without waiting for a request; batches many CRD changes. */

@@ -222,14 +222,22 @@ export interface ObjectStores {
   statistics(): readonly ResourceStatistics[];
   /** The number of objects of a resource; asks the store if it has no cache, and opens none. */
   count(resource: ResourceTable): Promise<number>;
-  /** The revision up to which the caches have every change. */
+  /**
+   * The revision up to which the caches have every change. With overrides it is the sum over all Kvs, which
+   * only tells whether anything has changed.
+   */
   readonly revision: number;
-  /** The revision that the caches had at a time; undefined if that is before they were loaded. */
-  findRevisionAt(wallMs: number): number | undefined;
-  /** How stale the caches may be, in milliseconds: 0 while the store responds. */
+  /** The revision that a resource's cache had at a time; undefined if that is before it was loaded. */
+  findRevisionAt(wallMs: number, resource: ResourceTable): number | undefined;
+  /** How stale the caches of RBAC may be, in milliseconds: 0 while the store responds. */
   ageMs(): number;
-  /** Resolves once the caches have every write acknowledged before the call. */
+  /** Resolves once the caches of the main Kv, which holds CRDs, have every write acknowledged so far. */
   latest(): Promise<void>;
+  /**
+   * Resolves once no cache lacks a write that was acknowledged before one that another cache has. With one Kv
+   * that is always so; with overrides it takes a round trip to each.
+   */
+  alignCaches(): Promise<void>;
   /** The caches as they are now, for the stores on a fork of the Kv. */
   image(): CacheImage;
   /** Resolves once the cache has loaded; rejects where the store can't be read. */

@@ -4,7 +4,6 @@
  * keep theirs. When a CRD is deleted, its stores and watches are closed.
  */
 import type { Clock, Random } from "@quorate/base";
-import type { Kv } from "@quorate/mvcc";
 import { type KubernetesObject, rememberStoredRawExtensions, resourceNotFound } from "@quorate/object";
 import {
   fieldTracking,
@@ -14,21 +13,19 @@ import {
   type SchemaRegistry,
 } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
-import type { ChangeFeed } from "./cache/change-feed.ts";
 import { FieldSetCache } from "./cache/field-set-cache.ts";
 import { ResourceCache } from "./cache/resource-cache.ts";
 import { encodeStored, inStoredOrder } from "./cache/stored-bytes.ts";
-import type { CacheFreshness } from "./cache-freshness.ts";
 import { compactStored } from "./compact-stored.ts";
 import { customResourceHooks } from "./crd/custom-resource-hooks.ts";
 import { GenericStore } from "./generic-store.ts";
 import { kindHooks } from "./kinds/kind-hooks.ts";
-import type { LeasePool } from "./lease-pool.ts";
 import { ObjectReader } from "./object-reader.ts";
 import { ObjectWatcher } from "./object-watcher.ts";
 import { ObjectWriter, type WriteObserver } from "./object-writer.ts";
 import { foreignReader } from "./read-foreign.ts";
 import { ResourceBase } from "./resource-base.ts";
+import type { StoreBackend } from "./store-backend.ts";
 import type { KindHooks, WriteEnvironment } from "./verbs/write-environment.ts";
 import type { ConvertObjects } from "./versions/object-converter.ts";
 import { ObjectVersions } from "./versions/object-versions.ts";
@@ -36,18 +33,15 @@ import { VersionedStore } from "./versions/versioned-store.ts";
 
 /** The dependencies of the stores. */
 export interface StoreDirectoryOptions {
-  readonly kv: Kv;
+  /** Returns the backend that holds a `ResourceTable.keyPrefix`. */
+  readonly backendOf: (keyPrefix: string) => StoreBackend;
   readonly schema: SchemaRegistry;
   readonly clock: Clock;
   readonly random: Random;
   /** The prefix of all keys, with a trailing slash. */
   readonly root: string;
-  readonly feed: ChangeFeed;
-  readonly freshness: CacheFreshness;
-  readonly eventLeases: LeasePool;
   readonly convert: ConvertObjects | undefined;
   /** See ObjectStoresOptions. */
-  readonly isStale: ((key: string) => Promise<boolean>) | undefined;
   readonly requireWritable: (() => void) | undefined;
   readonly observeWrites: ((resource: ResourceTable) => WriteObserver) | undefined;
   /** Resolves once the initial caches have loaded. */
@@ -121,7 +115,8 @@ export class StoreDirectory {
     const prefix = this.#options.root + keyPrefix.slice(TABLE_ROOT.length);
     // "0" follows "/".
     const range = { key: Buffer.from(prefix), rangeEnd: Buffer.from(`${prefix.slice(0, -1)}0`) };
-    return (await this.#options.kv.range({ ...range, countOnly: true, serializable: true })).count;
+    const { kv } = this.#options.backendOf(keyPrefix);
+    return (await kv.range({ ...range, countOnly: true, serializable: true })).count;
   }
 
   /** The stores that were opened, one for each resource. */
@@ -139,6 +134,14 @@ export class StoreDirectory {
 
   *watchers(): IterableIterator<ObjectWatcher> {
     yield* this.#watchers;
+  }
+
+  /** The watchers of the resources that a backend holds. */
+  *watchersOn(backend: StoreBackend): IterableIterator<ObjectWatcher> {
+    const { root, backendOf } = this.#options;
+    for (const watcher of this.#watchers) {
+      if (backendOf(TABLE_ROOT + watcher.keyPrefix.slice(root.length)) === backend) yield watcher;
+    }
   }
 
   /** Syncs with the schema: custom resources may have been added or removed. */
@@ -175,7 +178,7 @@ export class StoreDirectory {
       this.#watchers.delete(watcher);
     }
     this.#bases.delete(keyPrefix);
-    this.#options.feed.remove(base.cache);
+    this.#options.backendOf(keyPrefix).feed.remove(base.cache);
   }
 
   /** Watchers of versions that were replaced are kept while they have open watches. */
@@ -195,7 +198,8 @@ export class StoreDirectory {
   }
 
   #openBase(resource: ResourceTable, isLate: boolean): ResourceBase {
-    const { kv, schema, clock, root, feed, freshness, started } = this.#options;
+    const { schema, clock, root, started } = this.#options;
+    const { kv, feed, freshness } = this.#options.backendOf(resource.keyPrefix);
     const cache = new ResourceCache({
       prefix: root + resource.keyPrefix.slice(TABLE_ROOT.length),
       namespaced: resource.namespaced,
@@ -215,7 +219,8 @@ export class StoreDirectory {
   }
 
   #storeOn(base: ResourceBase, resource: ResourceTable): GenericStore {
-    const { kv, schema, clock, random, eventLeases, isStale, convert } = this.#options;
+    const { schema, clock, random, convert } = this.#options;
+    const { kv, eventLeases, isStale } = this.#options.backendOf(resource.keyPrefix);
     const { cache } = base;
     const kind = schema.kindOf(resource);
     const own = kind.versions;

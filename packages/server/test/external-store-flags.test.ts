@@ -1,12 +1,19 @@
-/** What `quorate serve` makes of the flags of an external etcd, and which combinations it refuses. */
-import { mkdtemp, rm } from "node:fs/promises";
+/** What `quorate serve` makes of the flags of an external etcd, and which combinations it rejects. */
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { SystemClock } from "@quorate/base";
+import { freePorts } from "@quorate/base/free-ports";
+import { LocalKv } from "@quorate/mvcc";
 import { ETCD_FLAGS, openExternalEtcd } from "@quorate/store-server/external-etcd";
 import test, { type ExecutionContext } from "ava";
 import { Command } from "commander";
 import { completeFlags } from "../src/flags/complete-flags.ts";
 import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
+import { readStoreOverrides } from "../src/flags/store-override-flags.ts";
+import { readCredentials, serveMemberApi } from "../src/member/member-api.ts";
+import { openLog } from "../src/member/member-log.ts";
 
 async function complete(t: ExecutionContext, ...args: string[]) {
   const folder = await mkdtemp(join(tmpdir(), "quorate-flags-"));
@@ -65,4 +72,100 @@ test("addresses and files that can't be used are named with their flag before an
     openExternalEtcd({ servers, ...(caFile ? { caFile } : {}) }, ETCD_FLAGS);
   await t.throwsAsync(open(["ftp://a:1"]), { code: "BAD_ENDPOINT", message: /^--etcd-servers: ftp:/ });
   await t.throwsAsync(open(["https://a:1"], "/none"), { message: /^--etcd-cafile \/none can't be read/ });
+});
+
+test("overrides are grouped by their servers; those without effect warn; Services stay with their IPs", async (t) => {
+  const read = async (...etcdServersOverrides: string[]) => {
+    const warnings: string[] = [];
+    const flags = { etcdServers: ["http://main:1"], etcdServersOverrides };
+    const stores = await readStoreOverrides(flags, (text) => warnings.push(text));
+    return { stores: stores.map(({ resources }) => resources.toSorted()), warnings };
+  };
+  const { stores, warnings } = await read(
+    "/events#http://a:1;http://b:1",
+    "/pods#http://main:1",
+    "coordination.k8s.io/leases#http://b:1;http://a:1",
+    "batch/*#http://c:1",
+    "batch/jobs#http://main:1",
+    "example.com/widgets#http://d:1",
+  );
+  t.deepEqual(stores, [["/events", "coordination.k8s.io/leases"], ["batch/cronjobs"]]);
+  t.regex(warnings.join(), /no effect for example.com\/widgets/);
+  for (const bad of ["events#http://a:1", "/events", "/events#", "/events#a;"]) {
+    await t.throwsAsync(read(bad), { code: "BAD_FLAGS", message: /must be like/ });
+  }
+  await t.throwsAsync(read("/services#http://a:1"), { code: "BAD_FLAGS", message: /one transaction/ });
+  await t.notThrowsAsync(read("/services#http://a:1", "networking.k8s.io/ipaddresses#http://a:1"));
+});
+
+test("overridden resources live in their own store, encrypted, and the controllers work across stores", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-overrides-"));
+  t.teardown(() => rm(folder, { recursive: true, force: true }));
+  const providers = [{ aesgcm: { keys: [{ name: "k", secret: Buffer.alloc(32, 1).toString("base64") }] } }];
+  const encryption = { apiVersion: "apiserver.config.k8s.io/v1", kind: "EncryptionConfiguration" };
+  const file = join(folder, "encryption.json");
+  await writeFile(
+    file,
+    JSON.stringify({ ...encryption, resources: [{ resources: ["secrets"], providers }] }),
+  );
+  const names = ["/secrets", "/events", "/services", "networking.k8s.io/ipaddresses"];
+  const options = await complete(
+    t,
+    `--etcd-servers-overrides=${names.map((name) => `${name}#http://127.0.0.1:1`)}`,
+    `--encryption-provider-config=${file}`,
+    `--secure-port=${(await freePorts(1))[0]}`,
+  );
+  const clock = new SystemClock();
+  const [main, other] = [await LocalKv.open({ clock }), await LocalKv.open({ clock })];
+  // The server's timers alone do not keep a process alive.
+  const keepAlive = setInterval(() => {}, 1_000);
+  const api = await serveMemberApi(options, await readCredentials(options), openLog("error", "a"), {
+    kv: main,
+    overrides: {
+      stores: [{ kv: other, keyPrefixes: options.storeOverrides![0]!.keyPrefixes }],
+      shared: [],
+    } as never,
+    leadership: { isLeader: true, onChange: () => () => {} },
+    namespaceSettleMs: 0,
+  });
+  t.teardown(async () => {
+    await api.stop();
+    await Promise.all([main.close(), other.close()]);
+    clearInterval(keepAlive);
+  });
+  await api.bootstrapped();
+  const now = "2026-01-01T00:00:00Z";
+  const context = (namespace: string) =>
+    ({ namespace, subresource: "", now, userName: "u", userGroups: [], dryRun: false }) as const;
+  const store = (resource: string) => api.stores.store("", resource);
+  const create = async (resource: string, kind: string, metadata: object, rest = {}) => {
+    const object = { apiVersion: "v1", kind, metadata, ...rest };
+    return (await store(resource).create(object, context(kind === "Namespace" ? "" : "shop"))).decode();
+  };
+  const stored = async (kv: LocalKv, key: string) =>
+    (await kv.range({ key: Buffer.from(`/registry/${key}`) })).kvs[0];
+  const untilGone = async (kv: LocalKv, key: string) => {
+    while (await stored(kv, key)) await delay(10);
+  };
+
+  await create("namespaces", "Namespace", { name: "shop" });
+  const { uid } = (await create("configmaps", "ConfigMap", { name: "owner" })).metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid }];
+  const owned = await create("secrets", "Secret", { name: "owned", ownerReferences }, { type: "Opaque" });
+  await create("secrets", "Secret", { name: "plain" }, { type: "Opaque" });
+  await create("events", "Event", { name: "e" }, { involvedObject: { namespace: "shop" } });
+  const secret = (await stored(other, "secrets/shop/owned"))!;
+  t.is(owned.metadata.resourceVersion, String(secret.modRevision));
+  t.regex(Buffer.from(secret.value).toString("latin1"), /^k8s:enc:aesgcm/);
+  t.is((await store("secrets").list({ namespace: "shop" })).revision, other.store.revision);
+  t.truthy((await stored(other, "events/shop/e"))!.lease);
+  for (const key of ["secrets/shop/owned", "services/specs/default/kubernetes", "ipaddresses/10.0.0.1"]) {
+    t.deepEqual([!!(await stored(main, key)), !!(await stored(other, key))], [false, true], key);
+  }
+
+  await store("configmaps").delete("shop", "owner", { propagationPolicy: "Foreground" }, context("shop"));
+  await untilGone(other, "secrets/shop/owned");
+  await store("namespaces").delete("", "shop", {}, context(""));
+  await untilGone(main, "namespaces/shop");
+  t.falsy((await stored(other, "secrets/shop/plain")) ?? (await stored(other, "events/shop/e")));
 });

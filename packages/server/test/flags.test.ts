@@ -165,15 +165,8 @@ test("a gate that cannot be set is named in a warning, and the others apply", as
 
 test("a flag that is supported in part is accepted with the values that describe this server", (t) => {
   const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
-  const events = "--etcd-servers-overrides=/events#https://a:2379;https://b:2379";
-  t.is(read(events).length, 1);
-  for (const flags of [
-    ["--insecure-port=8080"],
-    [`${events},coordination.k8s.io/leases#https://a:2379`],
-    ["--etcd-servers-overrides=/pods#https://a:2379", events],
-  ]) {
-    t.throws(() => read(...flags), { code: "BAD_FLAGS", message: /is not supported/ }, flags.join());
-  }
+  t.is(read("--insecure-port=0").length, 1);
+  t.throws(() => read("--insecure-port=8080"), { code: "BAD_FLAGS", message: /is not supported/ });
 });
 
 test("underscores, -v=4, deprecated names and empty values are read as kube-apiserver reads them", (t) => {

@@ -43,7 +43,7 @@ export function parseListOptions(
   const limit = query.integer("limit");
   query.integer("timeoutSeconds");
   const next = query.text1("continue");
-  const asOf = parseAsOf(query, past);
+  const asOf = parseAsOf(query, past && ((wallMs) => past.findRevisionAt(wallMs, resource)));
   const selection: Selection = {
     ...parseSelection(query, resource),
     ...(asOf !== "" && { resourceVersion: asOf, resourceVersionMatch: "Exact" }),
@@ -158,7 +158,7 @@ export function parseReadPoint(query: RequestQuery): ReadPoint | undefined {
  * An extension: `asOf=<revision>` on a get or a list reads the state at exactly that revision; "" if absent.
  * A list also takes an RFC 3339 time.
  */
-function parseAsOf(query: RequestQuery, past?: RevisionFinder): string {
+function parseAsOf(query: RequestQuery, past?: (wallMs: number) => number | undefined): string {
   const asOf = query.text1("asOf");
   if (asOf === "") return "";
   if (query.text1("resourceVersion") !== "" || query.text1("continue") !== "") {
@@ -166,7 +166,7 @@ function parseAsOf(query: RequestQuery, past?: RevisionFinder): string {
   }
   const wallMs = past && /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/.test(asOf) ? Date.parse(asOf) : Number.NaN;
   if (!Number.isNaN(wallMs)) {
-    const revision = past?.findRevisionAt(wallMs);
+    const revision = past?.(wallMs);
     if (revision === undefined) throw expired(`asOf: this server was started after ${asOf}`);
     return String(revision);
   }

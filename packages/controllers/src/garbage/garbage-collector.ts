@@ -70,6 +70,9 @@ export class GarbageCollector implements Controller {
     if (!item) return undefined;
     const { deletionTimestamp, finalizers = [], ownerReferences = [] } = item.metadata;
     if (deletionTimestamp) {
+      // Safety: dependents may be in another store than their owner, with a cache that lags.
+      if (finalizers.includes(FOREGROUND) || finalizers.includes(ORPHAN))
+        await this.#context.stores.alignCaches();
       if (finalizers.includes(FOREGROUND)) await this.#releaseOwner(item);
       else if (finalizers.includes(ORPHAN)) await this.#orphanDependents(item);
     } else if (ownerReferences.length > 0) {

@@ -31,6 +31,7 @@ async function save(file: string, flags: AdminFlags): Promise<void> {
 function saveCommand(): Command {
   return withAdminFlags(new Command("save").description("save the key space of a running cluster to a file"))
     .argument("<file>", "output file; overwritten if it exists")
+    .addHelpText("after", "\nThe stores of --etcd-servers-overrides are not included: save each by itself.")
     .action(save);
 }
 

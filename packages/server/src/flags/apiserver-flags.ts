@@ -58,11 +58,6 @@ interface RestrictedFlag {
 }
 
 const RESTRICTED: Readonly<Record<string, RestrictedFlag>> = lookupTable({
-  // Events expire anyway, so those in the other etcd are not missed. Any other resource would seem deleted.
-  "etcd-servers-overrides": {
-    accepted: /^((events\.k8s\.io)?\/events#[^,]+(,|$))*$/,
-    why: "all resources are in one store; move the others there, and name at most /events",
-  },
   // Compat: kube-apiserver has dropped it; older k3s and k0s still write it.
   "insecure-port": { accepted: /^0$/, why: "there is no port without TLS; leave it out" },
 });

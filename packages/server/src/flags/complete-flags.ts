@@ -103,18 +103,25 @@ function checkExternal(flags: ServeFlags): void {
   }
   if (!etcdServers) {
     const given = etcdCafile ? "--etcd-cafile" : etcdCertfile ? "--etcd-certfile" : undefined;
-    if (given) fail(`${given} needs --etcd-servers beside it: without it the store is the member's own`);
+    if (given && !flags.etcdServersOverrides?.length) {
+      fail(`${given} needs --etcd-servers beside it: without it the store is the member's own`);
+    }
     return;
   }
   const own = initialCluster ? "--initial-cluster" : peerCertFile ? "--peer-cert-file" : undefined;
   if (own) fail(`${own} is for a member's own store: leave it out, or --etcd-servers`);
 }
 
-function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
-  const { etcdServers, etcdCafile, etcdCertfile, etcdKeyfile } = flags;
-  if (!etcdServers) return undefined;
+async function storeOverridesOf(flags: ServeFlags, warn: (text: string) => void) {
+  if (!flags.etcdServersOverrides?.length) return undefined;
+  const overrides = await (await import("./store-override-flags.ts")).readStoreOverrides(flags, warn);
+  return overrides.map((override) => ({ ...override, ...externalStoreOf(flags, override.servers) }));
+}
+
+function externalStoreOf(flags: ServeFlags, servers: readonly string[]): ExternalEtcd {
+  const { etcdCafile, etcdCertfile, etcdKeyfile } = flags;
   return {
-    servers: etcdServers,
+    servers,
     caFile: etcdCafile ? resolve(etcdCafile) : undefined,
     certFile: etcdCertfile ? resolve(etcdCertfile) : undefined,
     keyFile: etcdKeyfile ? resolve(etcdKeyfile) : undefined,
@@ -240,11 +247,12 @@ export async function completeFlags(
   const { advertiseAddress: wanted = "0.0.0.0" } = flags;
   const advertiseAddress = isWildcard(wanted) ? (hosts[0] ?? "127.0.0.1") : wanted;
   const advertiseUrls = flags.initialAdvertisePeerUrls ?? flags.listenPeerUrls;
-  const externalStore = externalStoreOf(flags);
+  const externalStore = flags.etcdServers && externalStoreOf(flags, flags.etcdServers);
   const tokenIssuer = serviceAccountIssuerOf(flags);
   const warnings: string[] = [];
   const warn = (text: string) => void warnings.push(text);
   const apiServer = await readApiServerSettings({ ...flags, advertiseAddress }, warn);
+  const storeOverrides = await storeOverridesOf(flags, warn);
   const controllers = controllerSettingsOf(flags, advertiseAddress);
   if (flags.endpointReconcilerType === "master-count") {
     warn("--endpoint-reconciler-type=master-count is deprecated: lease is used instead");
@@ -284,6 +292,7 @@ export async function completeFlags(
     files: credentialFilesOf(flags, made),
     tokenIssuer,
     externalStore,
+    storeOverrides,
     apiWorkers: flags.apiWorkers,
     debugSocketPath: flags.debugSocketPath,
     shutdownDelayMs: flags.shutdownDelayDuration,

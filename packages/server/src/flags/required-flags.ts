@@ -6,6 +6,7 @@ import type { ServeFlags } from "./serve-flags.ts";
 const SAME_ON_ALL_MEMBERS = [
   "--encryption-provider-config",
   "--etcd-prefix",
+  "--etcd-servers-overrides",
   "--service-cluster-ip-range",
   "--service-account-issuer",
   "--service-account-signing-key-file",

@@ -92,6 +92,7 @@ export interface ServeFlags
   readonly etcdPrefix: string;
   readonly etcdCompactionInterval: number;
   readonly etcdServers?: string[];
+  readonly etcdServersOverrides?: string[];
   readonly etcdCafile?: string;
   readonly etcdCertfile?: string;
   readonly etcdKeyfile?: string;
@@ -257,6 +258,11 @@ const API_FLAGS: readonly FlagRow[] = [
 
 const EXTERNAL_FLAGS: readonly FlagRow[] = [
   ["--etcd-servers <urls>", "endpoints of an external etcd, like https://10.0.0.1:2379", list],
+  [
+    "--etcd-servers-overrides <list>",
+    "other stores for built-in resources, also beside the built-in store: /events#https://a:2379;https://b:2379",
+    sparseList,
+  ],
   ["--etcd-cafile <file>", "CA bundle that verifies etcd"],
   ["--etcd-certfile <file>", "client certificate for mTLS to etcd"],
   ["--etcd-keyfile <file>", "private key of --etcd-certfile"],

@@ -43,6 +43,8 @@ export interface ApiServerSettings extends ServedApi {
   readonly admission?: AdmissionSettings;
   readonly eventTtlSeconds?: number;
   readonly keyPrefix?: string;
+  /** For each store of --etcd-servers-overrides, its resources as `group/resource`. */
+  readonly overriddenResources?: readonly (readonly string[])[];
   readonly limits?: Partial<Limits>;
   /** The live page. */
   readonly servesPage?: boolean;
@@ -71,6 +73,7 @@ const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   admission: true,
   eventTtlSeconds: true,
   keyPrefix: true,
+  overriddenResources: true,
   limits: true,
   servesPage: true,
 };

@@ -33,7 +33,13 @@ import type { RunningEncryption } from "@quorate/encryption";
 import type { builtinSchema } from "@quorate/kinds";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Kv } from "@quorate/mvcc";
-import { type CacheImage, ObjectLookup, type ObjectStores, openObjectStores } from "@quorate/registry";
+import {
+  type CacheImage,
+  ObjectLookup,
+  type ObjectStores,
+  openObjectStores,
+  type StoreOverride,
+} from "@quorate/registry";
 import { ConfiguredWebhooks, convertByWebhook } from "@quorate/webhook";
 import { authorizationSource } from "../flags/authorization-flags.ts";
 import { reportFeatureGates } from "../metrics/feature-metrics.ts";
@@ -48,6 +54,8 @@ import { openAuthenticationOf } from "./open-authentication.ts";
 /** The dependencies of an API server. */
 export interface ApiServerDependencies {
   readonly kv: Kv;
+  /** The stores of --etcd-servers-overrides, unencrypted like `kv`. */
+  readonly overrides?: readonly StoreOverride[] | undefined;
   readonly schema: ReturnType<typeof builtinSchema>;
   readonly stores: ObjectStores;
   readonly clock: Clock;
@@ -97,7 +105,7 @@ export function openStores(
   settings: ApiServerSettings,
   dependencies: Pick<
     ApiServerDependencies,
-    "kv" | "schema" | "clock" | "random" | "encryption" | "metrics"
+    "kv" | "overrides" | "schema" | "clock" | "random" | "encryption" | "metrics"
   > & {
     readonly imports: ImportGuard;
   },
@@ -107,6 +115,7 @@ export function openStores(
   const { schema, clock, random, encryption, metrics } = dependencies;
   const stores: ObjectStores = openObjectStores({
     kv: encryption?.kv ?? dependencies.kv,
+    overrides: dependencies.overrides?.map((store) => ({ ...store, ...encryption?.encrypt(store.kv) })),
     image,
     schema,
     clock,
@@ -125,6 +134,13 @@ export function openStores(
   addProcessWideMetrics(metrics);
   const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), serviceRouteOf(settings, stores, random));
   return stores;
+}
+
+/** Tells `quorate undo` which resources share their revisions. */
+function overrideEndpoints({ overriddenResources }: ApiServerSettings): HostEndpoint[] {
+  if (!overriddenResources) return [];
+  const response = { type: "application/json", body: JSON.stringify(overriddenResources) };
+  return [{ method: "get", path: "/store-overrides", serve: () => response }];
 }
 
 /** Resolves once the port is open. The stores are ready. */
@@ -197,12 +213,17 @@ export async function openApiServer(
     tokens,
     audit: audit?.audit,
     authorizer: page ? new OpenPaths(page.OPEN_PAGE_PATHS, authorizer) : authorizer,
-    endpoints: [...pageEndpoints, revocationStatus, ...(dependencies.endpoints ?? [])],
+    endpoints: [
+      ...pageEndpoints,
+      ...overrideEndpoints(settings),
+      revocationStatus,
+      ...(dependencies.endpoints ?? []),
+    ],
     admission,
     clock,
     random,
     log,
-    healthChecks: healthChecks(kv, stores, state, encryption?.checks),
+    healthChecks: healthChecks({ kv, overrides: dependencies.overrides }, stores, state, encryption?.checks),
     metrics,
     extraMetrics: storeMetrics,
     collectMetrics,

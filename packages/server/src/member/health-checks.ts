@@ -6,7 +6,7 @@
  */
 import type { HealthCheck } from "@quorate/apiserver";
 import type { Kv } from "@quorate/mvcc";
-import type { ObjectStores } from "@quorate/registry";
+import type { ObjectKv, ObjectStores } from "@quorate/registry";
 
 /** The lifecycle state of the API server, set by its owner. */
 export interface ApiServerState {
@@ -31,23 +31,27 @@ const BOOTSTRAP_HOOKS = [
   "kube-apiserver-autoregistration",
 ];
 
-/** The checks of a member on this store; `others` are those of optional features. */
+/** The checks of a member on these stores; `others` are those of optional features. */
 export function healthChecks(
-  kv: Kv,
+  { kv, overrides = [] }: { readonly kv: Kv; readonly overrides?: readonly ObjectKv[] | undefined },
   stores: ObjectStores,
   state: ApiServerState,
   others: readonly Pick<HealthCheck, "name" | "check">[] = [],
 ): HealthCheck[] {
-  const storeResponds = async () => {
-    await kv.barrier({ timeoutMs: STORE_CHECK_MS });
+  const responds = (store: Kv) => async () => {
+    await store.barrier({ timeoutMs: STORE_CHECK_MS });
   };
   const cachesLoaded = () => stores.ready();
   const bootstrapDone = () => {
     if (!state.isBootstrapped) throw new Error("not finished");
   };
   return [
-    { name: "etcd", kinds: ["healthz", "readyz"], check: storeResponds },
-    { name: "etcd-readiness", kinds: ["readyz"], check: storeResponds },
+    { name: "etcd", kinds: ["healthz", "readyz"], check: responds(kv) },
+    { name: "etcd-readiness", kinds: ["readyz"], check: responds(kv) },
+    ...overrides.flatMap((store, index): HealthCheck[] => [
+      { name: `etcd-override-${index}`, kinds: ["healthz", "readyz"], check: responds(store.kv) },
+      { name: `etcd-override-readiness-${index}`, kinds: ["readyz"], check: responds(store.kv) },
+    ]),
     { name: "informer-sync", kinds: ["readyz"], check: cachesLoaded },
     { name: "poststarthook/storage-readiness", kinds: ["healthz", "readyz"], check: cachesLoaded },
     ...BOOTSTRAP_HOOKS.map(

@@ -20,7 +20,8 @@ import { RenewedFiles } from "@quorate/cluster-pki/renewed-files";
 import { identityLeaseName, type Leadership } from "@quorate/controllers";
 import { checkPortFree } from "@quorate/host/port-probe";
 import type { Kv } from "@quorate/mvcc";
-import type { WorkersPlan } from "../workers/workers-plan.ts";
+import type { StoreOverride } from "@quorate/registry";
+import type { SharedOverride, WorkersPlan } from "../workers/workers-plan.ts";
 import { type Logger, levelOfVerbosity } from "./member-log.ts";
 import type { KubeletFiles, MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
@@ -39,9 +40,21 @@ export interface MemberCredentials {
   readonly serviceAccountKeys: ServiceAccountKeys;
 }
 
+/** A member's connections to the stores of --etcd-servers-overrides. */
+export interface OverrideConnections {
+  readonly stores: readonly StoreOverride[];
+  /** Empty without API workers. */
+  readonly shared: readonly SharedOverride[];
+  /** Waits for each store, and warns of objects in `main` that the overrides hide. */
+  untilResponding(main: Kv): Promise<void>;
+  close(): Promise<void>;
+}
+
 /** The store that a member's API server runs on. */
 export interface MemberStore {
   readonly kv: Kv;
+  /** The stores of --etcd-servers-overrides. */
+  readonly overrides?: OverrideConnections;
   readonly leadership: Leadership;
   readonly namespaceSettleMs: number;
   readonly storeMetrics?: (delays?: readonly number[]) => Promise<string>;
@@ -123,7 +136,7 @@ export async function serveMemberApi(
   const { serveApi } = await import("./serve-api.ts");
   const clock = new SystemClock();
   const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
-  const { workers } = store;
+  const { workers, overrides } = store;
   // Read at each start of a worker, since the level may have changed.
   const logging = () => ({ level: log.level, member: options.name, format: options.logFormat });
   const setVerbosity = (verbosity: number): void => {
@@ -133,11 +146,13 @@ export async function serveMemberApi(
     ...options.apiServer,
     ...options.controllers,
     kv: store.kv,
+    overrides: overrides?.stores,
+    overriddenResources: options.storeOverrides?.map(({ resources }) => resources),
     leadership: store.leadership,
     namespaceSettleMs: store.namespaceSettleMs,
     storeMetrics: store.storeMetrics,
     members: store.members,
-    workers: workers && { ...workers, count: options.apiWorkers, log: logging },
+    workers: workers && { ...workers, count: options.apiWorkers, log: logging, overrides: overrides?.shared },
     clock,
     random: systemRandom(),
     log: say,

@@ -32,6 +32,15 @@ export interface CredentialFiles {
   readonly kubelets: KubeletFiles;
 }
 
+/** A store of --etcd-servers-overrides and what it holds. */
+export interface OverriddenResources {
+  readonly servers: readonly string[];
+  /** As `group/resource`. */
+  readonly resources: readonly string[];
+  /** The `ResourceTable.keyPrefix` of each. */
+  readonly keyPrefixes: readonly string[];
+}
+
 /** One member's settings, grouped by who uses them. A group is handed on as one value. */
 export interface MemberOptions {
   readonly name: string;
@@ -49,6 +58,8 @@ export interface MemberOptions {
   readonly tokenIssuer: ServiceAccountIssuer;
   /** An external etcd, used instead of a built-in replica. */
   readonly externalStore?: ExternalEtcd;
+  /** Absent: all resources are in the main store. */
+  readonly storeOverrides?: readonly (OverriddenResources & ExternalEtcd)[];
   /** Processes that serve the API; 1: the member's own. */
   readonly apiWorkers: number;
   /** A Unix socket for profiling; absent: none. */

@@ -52,6 +52,8 @@ export interface ControllerSettings {
 /** The dependencies and settings of the API server and its controllers. */
 export interface ServeApiOptions extends ApiServerSettings, ControllerSettings {
   readonly kv: Kv;
+  /** See ApiServerDependencies. */
+  readonly overrides?: ApiServerDependencies["overrides"];
   /** See ObjectStoresOptions. */
   readonly image?: CacheImage;
   readonly leadership: Leadership;
@@ -202,6 +204,7 @@ async function openLocalOrWorkers(
   const { stores, schema, encryption, metrics } = dependencies;
   return openApiServer(options, {
     kv,
+    overrides: options.overrides,
     schema,
     stores,
     clock,
@@ -219,17 +222,18 @@ async function openLocalOrWorkers(
 
 /** Resolves once the port is open and the caches have loaded, which needs a quorum. */
 export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
-  const { kv, clock, random, log, keyPrefix } = options;
+  const { kv, overrides = [], clock, random, log, keyPrefix } = options;
+  const kvs = [kv, ...overrides.map((store) => store.kv)];
   const schema = await servedSchema(options);
   const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(options, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix });
   const stores = openStores(
     options,
-    { kv, schema, clock, random, encryption, metrics, imports },
+    { kv, overrides, schema, clock, random, encryption, metrics, imports },
     options.image,
   );
-  measureStore(metrics, { kv, schema, stores });
+  measureStore(metrics, { kvs, schema, stores });
   try {
     await stores.ready();
     await imports.open();
@@ -270,10 +274,11 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
     const controllers = startBuiltinControllers(options, dependencies);
     const bootstrapped = controllers.bootstrapped().then(() => handle.bootstrapDone());
     const intervalMs = options.compactionIntervalMs ?? 0;
-    const compactor =
+    const isPaused = () => imports.isImporting;
+    const compactors =
       intervalMs > 0
-        ? new StoreCompactor({ kv, clock, log, intervalMs, isPaused: () => imports.isImporting })
-        : undefined;
+        ? kvs.map((one) => new StoreCompactor({ kv: one, clock, log, intervalMs, isPaused }))
+        : [];
     return {
       server,
       stores,
@@ -287,7 +292,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       bootstrapped: () => bootstrapped,
       stop: async () => {
         handle.markShuttingDown();
-        compactor?.stop();
+        for (const compactor of compactors) compactor.stop();
         const delayMs = options.shutdownDelayMs ?? 0;
         if (delayMs > 0) await new Promise<void>((resolve) => startTimer(delayMs, resolve));
         const drained = server.stop({ graceMs: DRAIN_MS + (options.limits?.watchTerminationMs ?? 0) });

@@ -6,7 +6,7 @@
 import { SystemClock } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 import { listenKvSocket } from "@quorate/replica/kv-socket";
-import { ETCD_FLAGS, openExternalEtcd } from "@quorate/store-server/external-etcd";
+import { ETCD_FLAGS } from "@quorate/store-server/external-etcd";
 import { placeSocket } from "../workers/workers-plan.ts";
 import {
   checkSecurePort,
@@ -18,16 +18,13 @@ import {
 } from "./member-api.ts";
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
+import { openObjectEtcd, openOverrideStores } from "./override-stores.ts";
 import type { RunningApi } from "./serve-api.ts";
 import type { MemberHooks, RunningMember } from "./start-member.ts";
 import { StoreElection } from "./store-election.ts";
 
 /** Below the prefix, so that an etcd user limited to the prefix can take part in the leader election. */
 const LEADER_KEY = "/quorate/controllers-leader";
-/** As kube-apiserver's probe of etcd. */
-const PROBE_KEY = "/health";
-/** Below the prefix too, since one watch covers all of it, and outside of every resource's key range. */
-const PROGRESS_KEY = "/quorate/watch-progress";
 
 function openElection(options: MemberOptions, kv: Kv, log: Logger): StoreElection {
   return new StoreElection({
@@ -52,22 +49,26 @@ export async function startExternalMember(
 ): Promise<RunningMember> {
   const credentials = await readCredentials(options);
   await checkSecurePort(options);
-  const kv = await openExternalEtcd(options.externalStore!, ETCD_FLAGS, {
-    note: (line) => log.info({ part: "etcd" }, line),
-    barrierKey: options.apiServer.keyPrefix + PROBE_KEY,
-    progressKey: options.apiServer.keyPrefix + PROGRESS_KEY,
-  });
+  const kv = await openObjectEtcd(
+    options.externalStore!,
+    ETCD_FLAGS.servers,
+    options.apiServer.keyPrefix,
+    log,
+  );
+  const overrides = await openOverrideStores(options, log);
   const shared = options.apiWorkers > 1 ? await shareKv(kv) : undefined;
   const givenUp = new AbortController();
   let election: StoreElection | undefined;
   const open = async (): Promise<RunningApi> => {
     const servers = options.externalStore!.servers.join(", ");
     await untilStoreResponds(kv, () => log.warn(`no response from --etcd-servers ${servers} yet`));
+    await overrides.untilResponding(kv);
     const leadership = openElection(options, kv, log);
     election = leadership;
     leadership.onChange(() => leaderChanged(leadership.isLeader ? options.name : undefined));
     return serveMemberApi(options, credentials, log, {
       kv,
+      overrides,
       leadership,
       namespaceSettleMs: SETTLE_MS,
       workers: shared && { socket: shared.place, signal: givenUp.signal },
@@ -92,6 +93,7 @@ export async function startExternalMember(
       await api?.stop();
       await election?.stop();
       await shared?.server.close();
+      await overrides.close();
       await kv.close();
     },
   };

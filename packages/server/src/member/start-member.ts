@@ -115,15 +115,17 @@ async function openApi(
   replica: RunningReplica,
   leaders: LeaderWatch,
   log: Logger,
-  workers: MemberStore["workers"],
+  { workers, overrides }: Pick<MemberStore, "workers" | "overrides">,
 ): Promise<MemberApi> {
   await untilStoreResponds(replica.kv, () => log.warn("no quorum yet: are the other members started?"));
+  await overrides?.untilResponding(replica.kv);
   const { members } = await replica.status();
   return serveMemberApi(options, credentials, log, {
     kv: replica.kv,
     leadership: leaders,
     namespaceSettleMs: members.length > 1 ? SETTLE_MS : 0,
     workers,
+    overrides,
     members: async () => (await import("./members-report.ts")).membersReport(options.peers),
     storeMetrics: async (delays) =>
       (await import("@quorate/store-server/store-metrics")).storeMetrics(await replica.status(), delays),
@@ -136,6 +138,8 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   const credentials = await readCredentials(options);
   await checkPeerCredentials(options);
   await checkSecurePort(options);
+  const overrides =
+    options.storeOverrides && (await (await import("./override-stores.ts")).openOverrideStores(options, log));
   const leaders = new LeaderWatch((leader) => {
     log.info({ leader }, leader === undefined ? "no leader is known" : `${leader} leads`);
     hooks.leaderChanged(leader);
@@ -152,7 +156,10 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   log.info({ memberId, clusterId }, "the replica runs");
   await leaders.follow(replica);
   const workers = socket && { socket, signal: givenUp.signal };
-  const opening: Promise<MemberApi> = openApi(options, credentials, replica, leaders, log, workers);
+  const opening: Promise<MemberApi> = openApi(options, credentials, replica, leaders, log, {
+    workers,
+    overrides,
+  });
   const failedToOpen = new Promise<Error>((resolve) => {
     opening.catch((error: Error) => resolve(error));
   });
@@ -177,6 +184,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
       const api = await Promise.race([opening.catch(() => undefined), settled()]);
       givenUp.abort();
       await api?.stop();
+      await overrides?.close();
       await replica.stop(stopOptions);
     },
   };

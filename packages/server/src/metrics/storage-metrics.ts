@@ -66,10 +66,14 @@ export function measureCaches(registry: MetricsRegistry, stores: ObjectStores): 
   );
 }
 
-/** Registers what the store holds; for one process of a member. */
+/** Registers what the stores hold, the main one first in `kvs`; for one process of a member. */
 export function measureStore(
   registry: MetricsRegistry,
-  { kv, schema, stores }: { readonly kv: Kv; readonly schema: SchemaRegistry; readonly stores: ObjectStores },
+  {
+    kvs,
+    schema,
+    stores,
+  }: { readonly kvs: readonly Kv[]; readonly schema: SchemaRegistry; readonly stores: ObjectStores },
 ): void {
   const countAll = () =>
     Promise.all(
@@ -105,8 +109,10 @@ export function measureStore(
   registry.collect(
     { name: "apiserver_storage_size_bytes", help: "Size of the store, as it reports it", type: "gauge" },
     async () => {
-      const status = await unlessLate(kv.status());
-      return status ? [{ labels: { storage_cluster_id: "etcd-0" }, value: status.dbSizeBytes }] : [];
+      const statuses = await Promise.all(kvs.map((kv) => unlessLate(kv.status())));
+      return statuses.flatMap((status, index) =>
+        status ? [{ labels: { storage_cluster_id: `etcd-${index}` }, value: status.dbSizeBytes }] : [],
+      );
     },
   );
 }

@@ -47,35 +47,47 @@ async function collect(what: Collected | Command): Promise<string> {
   return text;
 }
 
-async function start(settings: WorkerSettings): Promise<void> {
-  const { level, member, format } = settings.logging;
-  logger = openLog(level, member, format).child({ worker: settings.number });
-  const log: Log = (level, message, fields) => logger![level](fields ?? {}, message);
-  warnOfFullHeap((message) => log("warn", message));
-  const { kv, closed } = await connectKvSocket(settings.socket);
+/** The process exits when the connection ends. */
+async function connectStore(socket: WorkerSettings["socket"], log: Log) {
+  const { kv, closed } = await connectKvSocket(socket);
   void closed.then(() => {
     if (isStopping) return;
     log("error", "the connection to the store has ended");
     process.exit(1);
   });
+  return kv;
+}
+
+async function start(settings: WorkerSettings): Promise<void> {
+  const { level, member, format } = settings.logging;
+  logger = openLog(level, member, format).child({ worker: settings.number });
+  const log: Log = (level, message, fields) => logger![level](fields ?? {}, message);
+  warnOfFullHeap((message) => log("warn", message));
+  const kv = await connectStore(settings.socket, log);
+  const overrides = await Promise.all(
+    (settings.overrides ?? []).map(async ({ socket, keyPrefixes }) => ({
+      kv: await connectStore(socket, log),
+      keyPrefixes,
+    })),
+  );
   const schema = await servedSchema(settings);
   const [clock, random] = [new SystemClock(), systemRandom()];
   const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix: settings.keyPrefix });
-  const stores = openStores(settings, { kv, schema, clock, random, encryption, metrics, imports });
+  const stores = openStores(settings, { kv, overrides, schema, clock, random, encryption, metrics, imports });
   closeStores = async () => {
     imports.close();
     await stores.close();
     encryption?.close();
-    await kv.close();
+    for (const store of [{ kv }, ...overrides]) await store.kv.close();
   };
   await stores.ready();
   await imports.open();
   const collectFlows = async () => JSON.parse(await collect("flows")) as FlowView[];
   const collectRequests = async () => JSON.parse(await collect("requests")) as RequestRecord[];
   const collectActivity = async () => JSON.parse(await collect("activity")) as ClientActivity[];
-  const dependencies = { kv, schema, stores, clock, random, log, encryption, metrics };
+  const dependencies = { kv, overrides, schema, stores, clock, random, log, encryption, metrics };
   const members = () => collect("members");
   handle = await openApiServer(settings, {
     ...dependencies,

@@ -74,6 +74,7 @@ export class ApiWorkers implements ApiServerHandle {
       return new ApiWorkerProcess(number, () => ({
         number,
         socket: plan.socket,
+        overrides: plan.overrides,
         logging: plan.log(),
         isBootstrapped: this.#isBootstrapped,
         ...whole,

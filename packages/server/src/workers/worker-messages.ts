@@ -17,6 +17,7 @@ export interface WorkerSettings extends ApiServerSettings {
   /** Starts at 1; a restarted worker keeps its number. */
   readonly number: number;
   readonly socket: KvSocketAddress;
+  readonly overrides: WorkersPlan["overrides"];
   readonly logging: ReturnType<WorkersPlan["log"]>;
   /** The bootstrap objects already exist. */
   readonly isBootstrapped: boolean;

@@ -6,11 +6,19 @@ import { join } from "node:path";
 import type { KvSocketAddress } from "@quorate/replica";
 import type { LogFormat } from "../member/member-log.ts";
 
+/** A store of --etcd-servers-overrides, as the member's process serves it to its workers. */
+export interface SharedOverride {
+  readonly socket: KvSocketAddress;
+  /** See StoreOverride. */
+  readonly keyPrefixes: readonly string[];
+}
+
 /** What the workers of a member are started with. */
 export interface WorkersPlan {
   readonly count: number;
   /** Where the store is served to them. */
   readonly socket: KvSocketAddress;
+  readonly overrides?: readonly SharedOverride[];
   /** Their current log settings: level, member name and optional format. */
   readonly log: () => { readonly level: string; readonly member: string; readonly format?: LogFormat };
   /** Aborts the start. */

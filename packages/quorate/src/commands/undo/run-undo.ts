@@ -17,6 +17,7 @@ import {
   withBackupPast,
 } from "./past.ts";
 import { type Item, nameOf, resourceName, UndoApi } from "./undo-api.ts";
+import { withinOneStore } from "./within-one-store.ts";
 
 /** What to undo, and how to talk to the user. */
 export interface UndoRequest extends BackupFlags {
@@ -45,8 +46,9 @@ export async function runUndo(client: ApiClient, request: UndoRequest): Promise<
     throw new CodedError("BAD_FLAGS", `${found.plural} are not stored, so nothing can be undone`);
   const namespace = resource.isNamespaced ? request.namespace : "";
   const target = { resource, namespace, name: request.name, isRelease };
-  if (request.from === undefined) return undo(api, historyPast(api), target, request);
-  return withBackupPast(request, (past) => undo(api, past, target, request));
+  const limited = await withinOneStore(client, target, request);
+  if (request.from === undefined) return undo(api, limited(historyPast(api)), target, request);
+  return withBackupPast(request, (past) => undo(api, limited(past), target, request));
 }
 
 async function undo(api: UndoApi, past: Past, target: Target, request: UndoRequest): Promise<void> {
