@@ -1,7 +1,7 @@
 /**
  * Translates the `+k8s:` validation tags of one field into the rules that
  * packages/schema/src/validation/declarative/struct-validator.ts reads. Alpha tags are left out, since
- * kube-apiserver never reports their errors. An unknown tag throws.
+ * kube-apiserver never reports their errors. Any other unknown tag throws.
  */
 import type { GoField, GoType } from "./go-structs.ts";
 
@@ -108,11 +108,8 @@ function translate(tag: Tag, all: readonly Tag[], field: GoField, place: FieldPl
     case "item":
       if (parseTag(value).name !== "zeroOrOneOfMember") break;
       return [`zeroOrOneOfMember=${unquoted(argument).replace(": ", ",")}`];
-    case "dependentRequired":
-    case "dependentForbidden":
-      // Known only as alpha tags: the engine has no such rule.
-      if (tag.level === "alpha") return [];
   }
+  if (tag.level === "alpha") return [];
   throw new Error(
     `${place.structName}.${field.name}: unknown validation tag +k8s:${name}(${argument})=${value}`,
   );

@@ -128,6 +128,7 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
 const PLUGIN_GATES: Readonly<Partial<Record<PluginName, FeatureGateName>>> = {
   ClusterTrustBundleAttest: "ClusterTrustBundle",
   MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
+  NodeDeclaredFeatureValidator: "NodeDeclaredFeatures",
   PodGroupProtection: "GenericWorkload",
   PodTopologyLabels: "PodTopologyLabelsAdmission",
 };
@@ -161,7 +162,12 @@ function pluginFactories(
       return new ImagePolicyWebhook(policy, options.imagePolicyServer!, log);
     },
     PodSecurity: () =>
-      new PodSecurity(objects, clock, options.podSecurity ?? configured("PodSecurity", readPodSecurity)),
+      new PodSecurity(
+        objects,
+        clock,
+        options.podSecurity ?? configured("PodSecurity", readPodSecurity),
+        gates.version.emulated,
+      ),
     PodNodeSelector: () => new PodNodeSelector(objects, configured("PodNodeSelector", readNodeSelectors)),
     Priority: () => new Priority(objects, gates),
     DefaultTolerationSeconds: () => new DefaultTolerationSeconds(options.tolerationSeconds),
@@ -187,7 +193,10 @@ function pluginFactories(
     DenyServiceExternalIPs: () => new DenyServiceExternalIPs(),
     PodTopologyLabels: () => new PodTopologyLabels(objects),
     NodeDeclaredFeatureValidator: () => new NodeDeclaredFeatureValidator(objects, gates),
-    PodResizeValidator: () => new PodResizeValidator(objects),
+    PodResizeValidator: () =>
+      gates.hasChange("PodResizeValidator")
+        ? new PodResizeValidator(objects)
+        : new Idle("PodResizeValidator"),
     MutatingAdmissionPolicy: () => policies?.mutating(),
     MutatingAdmissionWebhook: () => webhooks?.mutating(),
     ValidatingAdmissionPolicy: () => policies?.validating(),

@@ -2,13 +2,16 @@
  * Kubernetes' feature gates as one immutable value, fixed when a server starts. Each server has its own, so
  * servers with different gates can share a process. Rules ask it; none compares version strings.
  */
-import { GATE_DEPENDENCIES, GATE_SPECS } from "./generated/feature-gates.ts";
+import { GATE_DEPENDENCIES, GATE_SPECS, RELEASE_GATES } from "./generated/feature-gates.ts";
 import { DEFAULT_VERSION, type EffectiveVersion } from "./kubernetes-version.ts";
+import { RELEASE_CHANGES, type ReleaseChange } from "./release-changes.ts";
+
+export type { ReleaseChange };
 
 /** The name of a gate, as `--feature-gates` spells it. */
 export type FeatureGateName = keyof typeof GATE_SPECS;
 
-/** `PreAlpha`: the release is older than the gate. */
+/** `PreAlpha`: the release does not have the gate: not yet, or no longer. */
 export type FeatureStage = "PreAlpha" | "Alpha" | "Beta" | "GA" | "Deprecated";
 
 /** What a gate is in one release. */
@@ -34,21 +37,20 @@ type SpecRow = readonly [
   minCompatibility?: number,
 ];
 
-const SPECS: Readonly<Record<FeatureGateName, readonly SpecRow[]>> = GATE_SPECS;
-const DEPENDENCIES: Readonly<Partial<Record<FeatureGateName, readonly FeatureGateName[]>>> =
-  GATE_DEPENDENCIES;
+type ByGate<Value> = Readonly<Partial<Record<FeatureGateName, Value>>>;
 
-/** All gates, sorted by name. */
+const SPECS: Readonly<Record<FeatureGateName, readonly SpecRow[]>> = GATE_SPECS;
+const DEPENDENCIES: ByGate<readonly FeatureGateName[]> = GATE_DEPENDENCIES;
+const OF_RELEASES: Readonly<
+  Record<number, { specs: ByGate<readonly SpecRow[]>; dependencies: typeof DEPENDENCIES }>
+> = RELEASE_GATES;
+
+/** The gates of all releases, sorted by name. */
 export const FEATURE_GATE_NAMES = Object.keys(SPECS) as readonly FeatureGateName[];
 
 /** Whether Kubernetes has a gate of this name. */
 export function isFeatureGateName(name: string): name is FeatureGateName {
   return Object.hasOwn(SPECS, name);
-}
-
-/** The gates that must be enabled for this one to be enabled. */
-export function dependenciesOf(name: FeatureGateName): readonly FeatureGateName[] {
-  return DEPENDENCIES[name] ?? [];
 }
 
 /** The feature gates of one server. */
@@ -68,9 +70,19 @@ export class FeatureGates {
     return this.#enabled.has(name);
   }
 
+  /** Whether the release has a change that no gate guards. */
+  hasChange(name: ReleaseChange): boolean {
+    return RELEASE_CHANGES[name] <= this.version.release;
+  }
+
+  /** The gates that must be enabled for this one to be enabled. */
+  dependenciesOf(name: FeatureGateName): readonly FeatureGateName[] {
+    return OF_RELEASES[this.version.release]?.dependencies[name] ?? DEPENDENCIES[name] ?? [];
+  }
+
   /** The gate's stage and default in the release that is served. */
   specOf(name: FeatureGateName): FeatureSpec {
-    const row = SPECS[name].findLast(
+    const row = (OF_RELEASES[this.version.release]?.specs[name] ?? SPECS[name]).findLast(
       (spec) => spec[0] <= this.version.emulated && (spec[4] ?? 0) <= this.version.minCompatibility,
     );
     return { stage: row?.[1] ?? "PreAlpha", default: row?.[2] ?? false, isLocked: row?.[3] ?? false };

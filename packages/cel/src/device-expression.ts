@@ -16,6 +16,8 @@ export interface DeviceFeatures {
   readonly consumableCapacity: boolean;
   /** DRAListTypeAttributes: attributes may be lists, and `includes` is available. */
   readonly listAttributes: boolean;
+  /** See EnvironmentOptions. */
+  readonly minCompatibility?: number;
 }
 
 const DOMAIN_BYTES_MAX = 63;
@@ -27,8 +29,12 @@ const ATTRIBUTE_TYPES = [BOOL, INT, STRING, ANY, DYN, VERSION_TYPE];
 
 const environments = new Map<string, Environment>();
 
-function environmentOf({ consumableCapacity, listAttributes }: DeviceFeatures): Environment {
-  const key = `${consumableCapacity} ${listAttributes}`;
+function environmentOf({
+  consumableCapacity,
+  listAttributes,
+  minCompatibility,
+}: DeviceFeatures): Environment {
+  const key = `${consumableCapacity} ${listAttributes} ${minCompatibility}`;
   let environment = environments.get(key);
   if (environment === undefined) {
     const fields = new Map([
@@ -39,7 +45,7 @@ function environmentOf({ consumableCapacity, listAttributes }: DeviceFeatures): 
     if (consumableCapacity) fields.set("allowMultipleAllocations", BOOL);
     const variables = { device: struct("kubernetes.DRADevice", (name) => fields.get(name)) };
     const functions = listAttributes ? LISTS_OF_1_37 : [];
-    environment = new Environment({ variables, functions, hasBindings: true, maxSizeAt });
+    environment = new Environment({ variables, functions, hasBindings: true, maxSizeAt, minCompatibility });
     environments.set(key, environment);
   }
   return environment;

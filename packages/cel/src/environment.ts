@@ -2,8 +2,10 @@
  * What an expression is compiled against: its variables, the functions and types of the libraries, and
  * types that it may build. Immutable; made once for many expressions.
  */
+
+import { DEFAULT_VERSION } from "@quorate/base/kubernetes-version";
 import type { Overload } from "./library/declaration.ts";
-import { FUNCTIONS, NEWEST_FUNCTIONS, OPAQUE_TYPES } from "./library/libraries.ts";
+import { functionsOf, OPAQUE_TYPES } from "./library/libraries.ts";
 import type { Shape } from "./type/shape.ts";
 import {
   BOOL,
@@ -32,9 +34,11 @@ export interface EnvironmentOptions {
   readonly findStruct?: (name: string) => Type | undefined;
   /**
    * Whether the expression is already stored (StoredExpressions), and so may use the newest libraries. New
-   * expressions compile with the libraries of the previous version, so that a downgrade can still read them.
+   * expressions compile with the libraries of `minCompatibility`, so that a rollback can still read them.
    */
   readonly isStored?: boolean;
+  /** The server's minimum compatibility version, as a minor version; absent: the default. */
+  readonly minCompatibility?: number | undefined;
   /** Functions for this environment alone. */
   readonly functions?: readonly Overload[];
   /** Whether `cel.bind` is available. */
@@ -72,7 +76,8 @@ export class Environment {
     this.hasBindings = options.hasBindings ?? false;
     this.maxSizeAt = options.maxSizeAt;
     const own = Map.groupBy(functions, ({ name }) => name);
-    this.#functions = [own, isStored ? NEWEST_FUNCTIONS : FUNCTIONS];
+    const { minCompatibility = DEFAULT_VERSION.minCompatibility } = options;
+    this.#functions = [own, functionsOf(isStored ? Number.POSITIVE_INFINITY : minCompatibility)];
   }
 
   /** A variable's shape, if it was declared with a schema. */
@@ -109,7 +114,7 @@ export class Environment {
   }
 
   findFunction(name: string): readonly Overload[] | undefined {
-    const found = this.#functions.flatMap((functions) => functions.get(name) ?? []);
+    const found = [...new Set(this.#functions.flatMap((functions) => functions.get(name) ?? []))];
     return found.length === 0 ? undefined : found;
   }
 }

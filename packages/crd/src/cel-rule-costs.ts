@@ -31,8 +31,13 @@ interface Place {
  * Field errors of all rules; `path` is the schema's. `faulty` are the fields that already have an error:
  * rules above them are skipped.
  */
-export function validateRules(schema: SchemaProps, path: string, faulty: readonly string[]): FieldError[] {
-  const root = ruleTree(schema, false);
+export function validateRules(
+  schema: SchemaProps,
+  path: string,
+  faulty: readonly string[],
+  minCompatibility?: number,
+): FieldError[] {
+  const root = ruleTree(schema, { minCompatibility });
   if (root === undefined) return [];
   const costs = new RuleCosts(faulty);
   costs.node(root, path, { count: 1, uncorrelated: undefined });

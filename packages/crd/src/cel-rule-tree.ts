@@ -3,7 +3,7 @@
  * its value in the type that the schema gives it; where no type can be derived, the rules are left out.
  */
 import { escapeName, type Shape, shapeOfSchema } from "@quorate/cel";
-import { CompiledRule } from "./compiled-cel-rule.ts";
+import { CompiledRule, type Libraries } from "./compiled-cel-rule.ts";
 import { additionalPropertiesOf, itemsOf, type SchemaProps } from "./schema-props.ts";
 
 /** The rules of a value and of what is below it. */
@@ -18,15 +18,15 @@ export interface RuleNode {
 }
 
 /** The rules of a whole object; undefined where the schema has none. */
-export function ruleTree(schema: SchemaProps, isStored: boolean): RuleNode | undefined {
+export function ruleTree(schema: SchemaProps, libraries: Libraries): RuleNode | undefined {
   if (!hasRules(schema)) return undefined;
-  return nodeOf(schema, shapeOfSchema(schema as never, { isResource: true }), isStored);
+  return nodeOf(schema, shapeOfSchema(schema as never, { isResource: true }), libraries);
 }
 
-function nodeOf(schema: SchemaProps, shape: Shape | undefined, isStored: boolean): RuleNode | undefined {
+function nodeOf(schema: SchemaProps, shape: Shape | undefined, libraries: Libraries): RuleNode | undefined {
   if (shape === undefined) return undefined;
   const rules = (schema["x-kubernetes-validations"] ?? []).map(
-    (props) => new CompiledRule(props, schema, shape, isStored),
+    (props) => new CompiledRule(props, schema, shape, libraries),
   );
   const properties = new Map<string, RuleNode>();
   for (const name in schema.properties) {
@@ -35,13 +35,13 @@ function nodeOf(schema: SchemaProps, shape: Shape | undefined, isStored: boolean
     const escaped = escapeName(name);
     // A field that CEL can't name still has its own rules.
     const own = escaped === undefined ? shapeOfSchema(property as never) : shape.fields?.get(escaped)?.shape;
-    const node = nodeOf(property, own, isStored);
+    const node = nodeOf(property, own, libraries);
     if (node !== undefined) properties.set(name, node);
   }
   const additional = additionalPropertiesOf(schema);
   const items = itemsOf(schema);
   const below = (part: SchemaProps | undefined) =>
-    part !== undefined && hasRules(part) ? nodeOf(part, shape.element, isStored) : undefined;
+    part !== undefined && hasRules(part) ? nodeOf(part, shape.element, libraries) : undefined;
   return {
     schema,
     minBytes: shape.minBytes,

@@ -12,22 +12,24 @@ export interface CompiledExpression {
 
 const NONE: CompiledExpression = { program: undefined, problem: undefined };
 
+/** Which CEL libraries a rule may use: all if it is stored, otherwise those of this minor version. */
+export type Libraries = { readonly isStored: true } | { readonly minCompatibility: number | undefined };
+
 /** A rule about one value. */
 export class CompiledRule {
   readonly props: RuleProps;
   readonly #schema: SchemaProps;
   readonly #shape: Shape;
-  readonly #isStored: boolean;
+  readonly #libraries: Libraries;
   #environment: Environment | undefined;
   #rule: CompiledExpression | undefined;
   #message: CompiledExpression | undefined;
 
-  /** `isStored`: the rule was accepted earlier, perhaps by a newer server. */
-  constructor(props: RuleProps, schema: SchemaProps, shape: Shape, isStored: boolean) {
+  constructor(props: RuleProps, schema: SchemaProps, shape: Shape, libraries: Libraries) {
     this.props = props;
     this.#schema = schema;
     this.#shape = shape;
-    this.#isStored = isStored;
+    this.#libraries = libraries;
   }
 
   get rule(): CompiledExpression {
@@ -63,7 +65,7 @@ export class CompiledRule {
     const shape = this.#shape;
     this.#environment ??= new Environment({
       variables: { self: shape, oldSelf: this.props.optionalOldSelf ? optionalShape(shape) : shape },
-      isStored: this.#isStored,
+      ...this.#libraries,
     });
     const environment = this.#environment;
     const { program, problem } = timeCel("compilation", () => compile(text, environment));

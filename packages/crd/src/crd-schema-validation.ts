@@ -28,6 +28,8 @@ export interface SchemaCircumstances {
   readonly before: SchemaProps | undefined;
   /** It need not be structural: see `mayStayLoose`. */
   readonly mayBeLoose: boolean;
+  /** The minor version whose CEL libraries its rules may use; absent: the default. */
+  readonly minCompatibility?: number | undefined;
 }
 
 /** Not allowed at the root of a schema with a status subresource, whose status is validated on its own. */
@@ -69,7 +71,7 @@ function isUnsupported(props: SchemaProps): boolean {
 export function validateCrdSchema(
   schema: SchemaProps,
   path: string,
-  { hasStatus, before, mayBeLoose }: SchemaCircumstances,
+  { hasStatus, before, mayBeLoose, minCompatibility }: SchemaCircumstances,
 ): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
   const errors: FieldError[] = hasStatus ? rootErrors(schema, at) : [];
@@ -91,7 +93,7 @@ export function validateCrdSchema(
   if (!isStructural || errors.length >= CRD_ERRORS_MAX) return errors;
   const faulty = others.map(({ field }) => field);
   addErrors(errors, untypedRuleErrors(schema, at, faulty));
-  return errors.concat(validateRules(schema, at, faulty));
+  return errors.concat(validateRules(schema, at, faulty, minCompatibility));
 }
 
 /** Legacy schemas that were not structural may stay so, until one of them uses an extension. */

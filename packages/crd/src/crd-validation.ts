@@ -19,7 +19,7 @@ import {
   stringsIn,
   tooMany,
 } from "@quorate/object";
-import { IMMUTABLE } from "@quorate/schema";
+import { IMMUTABLE, type StrategyContext } from "@quorate/schema";
 import { addErrors } from "./add-errors.ts";
 import { hasCondition } from "./compiled-crd.ts";
 import { bundleErrors } from "./conversion-ca-bundle.ts";
@@ -48,7 +48,11 @@ const PARTS = {
 type Part = keyof typeof PARTS;
 
 /** Field errors of a new CRD, or (with `current`) a changed one; its metadata is checked elsewhere. */
-export function validateCrd(crd: KubernetesObject, current: KubernetesObject | undefined): FieldError[] {
+export function validateCrd(
+  crd: KubernetesObject,
+  current: KubernetesObject | undefined,
+  context?: Pick<StrategyContext, "gates">,
+): FieldError[] {
   const spec = crd.spec ?? {};
   const errors: FieldError[] = [];
   if (current === undefined) {
@@ -58,7 +62,10 @@ export function validateCrd(crd: KubernetesObject, current: KubernetesObject | u
       errors.push(invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group'));
     }
   }
-  addErrors(errors, new CrdSpecValidator(spec, current?.spec).errors());
+  addErrors(
+    errors,
+    new CrdSpecValidator(spec, current?.spec, context?.gates.version.minCompatibility).errors(),
+  );
   if (current !== undefined) errors.push(...immutableErrors(spec, current));
   addErrors(errors, storedVersionErrors(crd).concat(approvalErrors(crd, current)));
   errors.push(...bundleErrors(crd, current));
@@ -80,8 +87,10 @@ class CrdSpecValidator {
   /** Schemas that have passed the same rules before, by version. */
   readonly #accepted: ReadonlyMap<string, SchemaProps | undefined>;
   readonly #mayBeLoose: boolean;
+  readonly #minCompatibility: number | undefined;
 
-  constructor(spec: JsonObject, before: JsonObject | undefined) {
+  constructor(spec: JsonObject, before: JsonObject | undefined, minCompatibility: number | undefined) {
+    this.#minCompatibility = minCompatibility;
     this.#spec = spec;
     this.#before = before;
     this.#versions = objectsIn(spec, "versions");
@@ -163,7 +172,12 @@ class CrdSpecValidator {
       const hasStatus = (names.schema ? this.#versions : [version]).some((one) =>
         Boolean(objectIn(one, "subresources").status),
       );
-      const circumstances = { hasStatus, before, mayBeLoose: this.#mayBeLoose };
+      const circumstances = {
+        hasStatus,
+        before,
+        mayBeLoose: this.#mayBeLoose,
+        minCompatibility: this.#minCompatibility,
+      };
       addErrors(this.#errors, validateCrdSchema(schema, at("schema"), circumstances));
     }
     if (isHere("subresources")) this.#scale(objectIn(version, "subresources"), at("subresources"));

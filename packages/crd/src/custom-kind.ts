@@ -80,7 +80,7 @@ export class CustomKind implements Kind, KindVersions {
   /** The schema's CEL rules; undefined if it has none. */
   get rules(): RuleNode | undefined {
     if (!this.node.hasRules) return undefined;
-    this.#rules ??= ruleTree(this.readSchema() ?? {}, true);
+    this.#rules ??= ruleTree(this.readSchema() ?? {}, { isStored: true });
     return this.#rules;
   }
 

@@ -1,4 +1,6 @@
 /** What an API group's `kinds.ts` registers: the hand-written part of its kinds. */
+
+import type { ReleaseChange } from "@quorate/base/feature-gates";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { Defaulters, KindRules, Printer, SchemaRegistry } from "@quorate/schema";
 import type { CellPrinter } from "./generic/columns.ts";
@@ -14,6 +16,12 @@ export interface KindEntry<T = KubernetesObject>
   readonly columns?: string;
   /** Returns one cell for each of `columns`. */
   readonly cells?: CellPrinter<T>;
+  /** What releases without a change have instead of `columns` and `cells`. */
+  readonly printedBefore?: {
+    readonly change: ReleaseChange;
+    readonly columns?: string;
+    readonly cells: CellPrinter<T>;
+  };
 }
 
 /** Registers rules that are written for a kind's generated type: decoding has given objects that shape. */

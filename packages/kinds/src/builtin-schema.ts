@@ -4,10 +4,13 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
+import { DEFAULT_FEATURE_GATES, type FeatureGateName, type FeatureGates } from "@quorate/base/feature-gates";
+import { ownField } from "@quorate/object";
 import type {
   GroupTable,
+  ReleaseDifferences,
   ResourceTable,
+  SchemaTables,
   SubresourceTable,
   TypeTable,
   Verb,
@@ -23,6 +26,8 @@ import { tableKind } from "./table-kind.ts";
 export interface BuiltinSchemaOptions {
   /** Absent: the defaults. */
   readonly gates?: FeatureGates;
+  /** Those of the release that `gates` belong to, from `loadReleaseDifferences`. */
+  readonly differences?: ReleaseDifferences | undefined;
   readonly isEnabled?: (group: string, version: string, enabledByDefault: boolean) => boolean;
   /**
    * Resources of enabled versions that are not served: their objects stay stored, and are used internally.
@@ -54,6 +59,9 @@ interface ResourceRow {
   gracePeriod?: number;
   deprecation?: string;
   subresources?: SubresourceRow[];
+  /** These two are set in the rows of other releases; "" for no gate. */
+  gate?: FeatureGateName | "";
+  lifecycle?: number[];
 }
 
 interface VersionRow {
@@ -76,17 +84,65 @@ const VERBS: Readonly<Record<string, Verb>> = lookupTable({
 
 const GATES: Readonly<Record<string, FeatureGateName>> = lookupTable(RESOURCE_GATES);
 
-const structTexts = typeTables.types as Readonly<Record<string, string>>;
-const structs = new Map<string, TypeTable>();
+type Tables = Pick<SchemaTables, "kinds" | "findStruct"> & { readonly versions: readonly VersionRow[] };
 
-/** The table of a built-in struct; shared, immutable, expanded on first use. */
-function findBuiltinStruct(name: string): TypeTable | undefined {
-  const known = structs.get(name);
-  if (known !== undefined) return known;
-  if (!Object.hasOwn(structTexts, name)) return undefined;
-  const table = parseType(name, structTexts[name]!, (inner) => findBuiltinStruct(inner)!);
-  structs.set(name, table);
-  return table;
+/** Structs are expanded on first use. Releases share none, since decoders are cached by struct. */
+function structFinder(differences?: ReleaseDifferences): Tables["findStruct"] {
+  const structs = new Map<string, TypeTable>();
+  const find = (name: string): TypeTable | undefined => {
+    const known = structs.get(name);
+    if (known !== undefined) return known;
+    const text = ownField(differences?.types, name) ?? ownField<string>(typeTables.types, name);
+    if (text === undefined) return undefined;
+    const parsed = parseType(name, text, (inner) => find(inner)!);
+    const validationTags = ownField(differences?.validationTags, name);
+    const table = validationTags === undefined ? parsed : { ...parsed, validationTags };
+    structs.set(name, table);
+    return table;
+  };
+  return find;
+}
+
+const DEFAULT_TABLES: Tables = {
+  versions: resourceTables.versions as VersionRow[],
+  kinds: typeTables.kinds,
+  findStruct: structFinder(),
+};
+const releaseTables = new WeakMap<ReleaseDifferences, Tables>();
+
+function tablesOf(differences: ReleaseDifferences | undefined): Tables {
+  if (differences === undefined) return DEFAULT_TABLES;
+  if (!releaseTables.has(differences)) {
+    const kinds = { ...DEFAULT_TABLES.kinds };
+    for (const [apiVersion, more] of Object.entries(differences.kinds)) {
+      kinds[apiVersion] = { ...kinds[apiVersion], ...more };
+    }
+    releaseTables.set(differences, {
+      versions: versionsOf(differences),
+      kinds,
+      findStruct: structFinder(differences),
+    });
+  }
+  return releaseTables.get(differences)!;
+}
+
+/** Resources that only the default release has stay, as removed ones: objects are stored in them. */
+function versionsOf(differences: ReleaseDifferences): VersionRow[] {
+  const defaults = new Map(
+    DEFAULT_TABLES.versions.map((row) => [`${row.group}/${row.version}`, row.resources]),
+  );
+  return [...new Set([...Object.keys(differences.versions), ...defaults.keys()])].map((name) => {
+    const [group = "", version = ""] = name.split("/");
+    const rows = defaults.get(name) ?? [];
+    const own = (differences.versions[name] ?? []).map((row) =>
+      typeof row === "string"
+        ? rows.find(({ resource }) => resource === row)!
+        : (row as unknown as ResourceRow),
+    );
+    const absent = rows.filter((row) => !own.some(({ resource }) => resource === row.resource));
+    const resources = [...own, ...absent.map((row) => ({ ...row, lifecycle: [0, 0, 0] }))];
+    return { group, version, enabledByDefault: !/alpha|beta/.test(version), resources };
+  });
 }
 
 /**
@@ -96,32 +152,35 @@ function findBuiltinStruct(name: string): TypeTable | undefined {
 export function builtinSchema(options: BuiltinSchemaOptions = {}): SchemaRegistry {
   const isEnabled = options.isEnabled ?? ((_group, _version, byDefault) => byDefault);
   const groups = new Map<string, VersionTable[]>();
-  for (const row of resourceTables.versions as VersionRow[]) {
+  const { differences, gates = DEFAULT_FEATURE_GATES } = options;
+  const { versions: rows, kinds, findStruct } = tablesOf(differences);
+  for (const row of rows) {
     if (!isEnabled(row.group, row.version, row.enabledByDefault)) continue;
     const versions = groups.get(row.group) ?? [];
     groups.set(row.group, versions);
-    versions.push(versionTable(row));
+    versions.push(versionTable(row, gates.version.emulated));
   }
   const tables: GroupTable[] = [...groups].map(([group, versions]) => ({ group, versions }));
   return new SchemaRegistry({
     groups: tables,
-    kinds: typeTables.kinds,
-    findStruct: findBuiltinStruct,
+    kinds,
+    findStruct,
+    differences,
     kindOf: tableKind,
     isHidden: options.isHidden,
-    gates: options.gates,
+    gates,
   });
 }
 
-function versionTable(row: VersionRow): VersionTable {
-  const resources = row.resources.map((resource) => resourceTable(row, resource));
+function versionTable(row: VersionRow, emulated: number): VersionTable {
+  const resources = row.resources.map((resource) => resourceTable(row, resource, emulated));
   return { version: row.version, enabledByDefault: row.enabledByDefault, resources };
 }
 
-function resourceTable(of: VersionRow, row: ResourceRow): ResourceTable {
+function resourceTable(of: VersionRow, row: ResourceRow, emulated: number): ResourceTable {
   const flags = row.flags ?? "";
   const [introduced = 0, deprecated, removed] =
-    RESOURCE_LIFECYCLES[`${of.group}/${of.version}`]?.[row.resource] ?? [];
+    row.lifecycle ?? RESOURCE_LIFECYCLES[`${of.group}/${of.version}`]?.[row.resource] ?? [];
   const subresources = (row.subresources ?? []).map((sub) => subresourceTable(of, sub));
   return {
     group: of.group,
@@ -149,8 +208,8 @@ function resourceTable(of: VersionRow, row: ResourceRow): ResourceTable {
     hasStatus: subresources.some((sub) => sub.name === "status"),
     defaultGracePeriod: row.gracePeriod,
     enabledByDefault: of.enabledByDefault,
-    deprecation: row.deprecation,
-    gate: GATES[`${row.resource}.${of.group}`],
+    deprecation: (deprecated ?? 0) <= emulated ? row.deprecation : undefined,
+    gate: (row.gate ?? GATES[`${row.resource}.${of.group}`]) || undefined,
     lifecycle: { introduced, deprecated, removed },
   };
 }

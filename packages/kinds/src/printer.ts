@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { ColumnDefinition, GroupVersionKind } from "@quorate/object";
 import type { Printer } from "@quorate/schema";
 import { kindEntryOf } from "./api-groups.ts";
@@ -38,13 +39,15 @@ function parseColumn(text: string): ColumnDefinition {
 }
 
 /** The printer of a built-in kind; Name and Created At for a kind without columns of its own. */
-export function printerOf(name: GroupVersionKind): Printer {
+export function printerOf(name: GroupVersionKind, gates: FeatureGates): Printer {
+  const entry = kindEntryOf(name);
+  const { printedBefore: before } = entry;
   const {
     columns = "Name/name Created_At:date",
     cells = defaultCells,
     printList,
     rowConditions,
-  } = kindEntryOf(name);
+  } = before && !gates.hasChange(before.change) ? { ...entry, ...before } : entry;
   return {
     columns: columns.split(" ").map(parseColumn),
     print: cells,

@@ -2,6 +2,7 @@
 import {
   DeclarativeStrategy,
   type KindStrategy,
+  type ReleaseDifferences,
   RuleStrategy,
   type StrategyResource,
   type VersionedType,
@@ -10,7 +11,11 @@ import { kindEntryOf } from "./api-groups.ts";
 import { disabledFieldRules } from "./gates/disabled-fields.ts";
 
 /** The generic strategy, extended by the rules of the resource's kind and the validation tags of `version`. */
-export function strategyFor(resource: StrategyResource, version?: VersionedType): KindStrategy {
-  const rules = { ...kindEntryOf(resource), ...disabledFieldRules(resource) };
+export function strategyFor(
+  resource: StrategyResource,
+  version?: VersionedType,
+  differences?: ReleaseDifferences,
+): KindStrategy {
+  const rules = { ...kindEntryOf(resource), ...disabledFieldRules(resource, differences?.gatedFields) };
   return version ? new DeclarativeStrategy(resource, rules, version) : new RuleStrategy(resource, rules);
 }

@@ -74,16 +74,20 @@ class TableKind implements Kind {
   }
 
   get printer(): Printer {
-    this.#printer ??= printerOf(this.#name);
+    this.#printer ??= printerOf(this.#name, this.#schema.gates);
     return this.#printer;
   }
 
   get strategy(): KindStrategy {
-    this.#strategy ??= strategyFor(this.#resource!, {
-      type: this.#struct,
-      resolve: this.#resolve,
-      fromStorage: (object) => this.fromStorage(object),
-    });
+    this.#strategy ??= strategyFor(
+      this.#resource!,
+      {
+        type: this.#struct,
+        resolve: this.#resolve,
+        fromStorage: (object) => this.fromStorage(object),
+      },
+      this.#schema.differences,
+    );
     return this.#strategy;
   }
 

@@ -3,7 +3,7 @@
  * OpenAPI needs them, so the large file is loaded on the first OpenAPI request and then cached.
  */
 import type { JsonObject } from "@quorate/object";
-import type { TypeName } from "@quorate/schema";
+import type { ReleaseDifferences, TypeName } from "@quorate/schema";
 
 interface DescriptionFile {
   readonly texts: readonly string[];
@@ -15,8 +15,10 @@ interface DescriptionFile {
 /** Descriptions by type and field. */
 export class Descriptions {
   readonly #file: DescriptionFile;
+  readonly #differences: ReleaseDifferences | undefined;
 
-  constructor(file: DescriptionFile) {
+  constructor(file: DescriptionFile, differences?: ReleaseDifferences) {
+    this.#differences = differences;
     this.#file = file;
   }
 
@@ -25,25 +27,20 @@ export class Descriptions {
    * there is none.
    */
   textsOf(type: TypeName): readonly string[] {
-    const numbers = this.#file.types[type];
-    return numbers === undefined
-      ? []
-      : numbers.split(" ").map((number) => this.#file.texts[Number(number)] ?? "");
+    const texts =
+      this.#differences?.descriptions[type] ?? this.#file.types[type]?.split(" ").map(Number) ?? [];
+    return texts.map((text) => (typeof text === "string" ? text : (this.#file.texts[text] ?? "")));
   }
 
   /** The published schema of a type with an encoding of its own (Time, Quantity, Patch, ...). */
   leaf(type: TypeName, dialect: "v2" | "v3"): JsonObject | undefined {
-    const leaf = this.#file.leaves[type];
+    const leaf = this.#differences?.leaves[type] ?? this.#file.leaves[type];
     return dialect === "v2" ? (leaf?.v2 ?? leaf?.v3) : leaf?.v3;
   }
 }
 
-let loading: Promise<Descriptions> | undefined;
-
-/** Reads the texts once; later calls share them. */
-export function loadDescriptions(): Promise<Descriptions> {
-  loading ??= import("@quorate/schema/descriptions.json", { with: { type: "json" } }).then(
-    (module) => new Descriptions(module.default as DescriptionFile),
-  );
-  return loading;
+/** The texts of the default release, or of the one with these differences. The file is read once. */
+export async function loadDescriptions(differences?: ReleaseDifferences): Promise<Descriptions> {
+  const file = await import("@quorate/schema/descriptions.json", { with: { type: "json" } });
+  return new Descriptions(file.default as DescriptionFile, differences);
 }

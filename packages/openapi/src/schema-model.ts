@@ -25,6 +25,25 @@ export function referenceTo(model: TypeName, dialect: Dialect): JsonObject {
   return { $ref: REFERENCE_PREFIX[dialect] + model };
 }
 
+const ZEROS: Readonly<Partial<Record<ValueTable["type"], JsonValue>>> = {
+  string: "",
+  bool: false,
+  int32: 0,
+  int64: 0,
+  double: 0,
+};
+
+/** Gives the items of a list or map their zero value as default. */
+function addItemDefaults(out: JsonObject, { type, elem }: ValueTable): void {
+  if (elem === undefined) return;
+  const key = type === "list" ? "items" : "additionalProperties";
+  const item = { ...(out[key] as JsonObject) };
+  addItemDefaults(item, elem);
+  const zero = ZEROS[elem.type];
+  if (elem.type === "struct") out[key] = { default: {}, allOf: [item] };
+  else out[key] = zero === undefined ? item : { ...item, default: zero };
+}
+
 /** Collects the schemas of models and of everything they refer to. */
 export class SchemaCollector {
   readonly schemas: Record<string, JsonObject> = {};
@@ -127,6 +146,8 @@ export class SchemaCollector {
     if (text !== "") out.description = text;
     const isV3 = this.#dialect === "v3";
     Object.assign(out, this.#value(field.value));
+    if (isV3 && !this.#schema.gates.hasChange("OpenAPIItemsWithoutDefaults"))
+      addItemDefaults(out, field.value);
     const isDefaulted = isV3 && field.openApiDefault !== undefined;
     if (isDefaulted) out.default = field.openApiDefault as JsonValue;
     if (field.enum !== undefined && hasEnums) this.#addEnum(out, field.enum);

@@ -46,7 +46,8 @@ export {
 } from "./protobuf/envelope.ts";
 export { shallowCopy } from "./protobuf/lazy-fields.ts";
 export { StoredMessages } from "./protobuf/stored-messages.ts";
-export { apiVersionOf, parseApiVersion, SchemaRegistry } from "./schema-registry.ts";
+export { loadReleaseDifferences, type ReleaseDifferences } from "./release-differences.ts";
+export { apiVersionOf, parseApiVersion, SchemaRegistry, type SchemaTables } from "./schema-registry.ts";
 export type { CheckedObject, Kind, KindVersions, PrintedList, Printer, ScaleAccess } from "./served-kind.ts";
 export type { KindRules } from "./strategy/kind-rules.ts";
 export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/kind-strategy.ts";
@@ -63,6 +64,7 @@ export {
   labelName,
   type NameCheck,
   pathSegmentName,
+  rfc1035LabelName,
   subdomainName,
   validateAnnotations,
   validateManager,

@@ -118,6 +118,8 @@ export interface TypeTable {
   readonly mapType?: "atomic" | "granular";
   /** OpenAPI x-kubernetes-unions, as published. */
   readonly unions?: readonly unknown[];
+  /** Its line of validation-tags.json, where the release that is served has another than the default one. */
+  readonly validationTags?: string;
 }
 
 /** group, version and kind together with the struct that describes the object. */

@@ -9,6 +9,7 @@ import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-
 import { type GroupVersionKind, ownField } from "@quorate/object";
 import { withCrdResources } from "./crd-groups.ts";
 import type { GroupTable, KindTable, ResourceTable, TypeName, TypeTable, VersionTable } from "./kind.ts";
+import type { ReleaseDifferences } from "./release-differences.ts";
 import type { Kind } from "./served-kind.ts";
 
 /** What a registry is made of: the built-in kinds. */
@@ -23,6 +24,8 @@ export interface SchemaTables {
   isHidden?(resource: ResourceTable): boolean;
   /** Absent: the defaults. */
   readonly gates?: FeatureGates;
+  /** Absent: the default release. */
+  readonly differences?: ReleaseDifferences | undefined;
   /** Makes the Kind of a built-in kind; called once for each. */
   kindOf(schema: SchemaRegistry, name: GroupVersionKind): Kind;
 }
@@ -44,6 +47,8 @@ export function parseApiVersion(apiVersion: string): { group: string; version: s
 export class SchemaRegistry {
   /** The feature gates of the server that these kinds belong to. */
   readonly gates: FeatureGates;
+  /** How the release that is served differs from the default one; undefined for that one. */
+  readonly differences: ReleaseDifferences | undefined;
   readonly #tables: SchemaTables;
   readonly #resources = new Map<string, ResourceTable>();
   readonly #hidden = new Map<string, ResourceTable>();
@@ -63,6 +68,7 @@ export class SchemaRegistry {
 
   constructor(tables: SchemaTables) {
     this.#tables = tables;
+    this.differences = tables.differences;
     this.gates = tables.gates ?? DEFAULT_FEATURE_GATES;
     for (const group of tables.groups) this.#index(resourcesOf(group));
   }

@@ -1,11 +1,12 @@
 // Prints kube-apiserver's bootstrap roles and bindings that depend on feature gates, as they are with every
 // gate enabled, together with the gates that each object, rule and URL needs. It finds these by disabling
-// one gate at a time.
+// one gate at a time. Its arguments are the gates that can be set.
 package main
 
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -22,15 +23,21 @@ type gated struct {
 	rules     []rbacv1.PolicyRule
 }
 
-func main() {
-	gate := utilfeature.DefaultMutableFeatureGate
-	var names []string
-	for name, spec := range gate.GetAll() {
-		if !spec.LockToDefault && spec.PreRelease != featuregate.PreAlpha && name != "AllAlpha" && name != "AllBeta" {
-			names = append(names, string(name))
-		}
+// switches stands in for kube-apiserver's gates, which cannot be set where they are locked.
+type switches struct {
+	featuregate.FeatureGate
+	values map[string]bool
+}
+
+func (s switches) Enabled(name featuregate.Feature) bool {
+	if value, ok := s.values[string(name)]; ok {
+		return value
 	}
-	slices.Sort(names)
+	return s.FeatureGate.Enabled(name)
+}
+
+func main() {
+	names := os.Args[1:]
 	keys, all := objectsWithout(names, "")
 	for _, name := range names {
 		_, left := objectsWithout(names, name)
@@ -47,20 +54,13 @@ func main() {
 	}
 }
 
-// objectsWithout enables all gates but one and those that depend on it.
+// objectsWithout enables all gates but one.
 func objectsWithout(names []string, disabled string) ([]string, map[string]*gated) {
-	gate := utilfeature.DefaultMutableFeatureGate
-	dependencies := gate.Dependencies()
-	var isOn func(name featuregate.Feature) bool
-	isOn = func(name featuregate.Feature) bool {
-		isOff := func(needed featuregate.Feature) bool { return !isOn(needed) }
-		return string(name) != disabled && !slices.ContainsFunc(dependencies[name], isOff)
-	}
 	values := map[string]bool{}
 	for _, name := range names {
-		values[name] = isOn(featuregate.Feature(name))
+		values[name] = name != disabled
 	}
-	check(gate.SetFromMap(values))
+	utilfeature.DefaultFeatureGate = switches{utilfeature.DefaultMutableFeatureGate, values}
 	var keys []string
 	objects := map[string]*gated{}
 	add := func(key string, object any, rules []rbacv1.PolicyRule) {

@@ -1,6 +1,6 @@
 /** Finds the gates that kube-apiserver's own code consults, as opposed to that of other components. */
 import { globSync, readFileSync } from "node:fs";
-import { moduleDirectory } from "./go-modules.ts";
+import type { ReleaseSource } from "../../../bench/src/targets/release-source.ts";
 
 const PACKAGES = "api,apis,auth,controlplane,kubeapiserver,printers,quota,registry,serviceaccount";
 const OF_KUBERNETES = `{cmd/kube-apiserver,plugin,pkg/{${PACKAGES}}}`;
@@ -13,10 +13,10 @@ const SOURCES = [
 const NOT_PRODUCT = /_test\.go$|\/(test|testing|features|fuzzer)\//;
 
 /** The Go files that name each identifier of a `features` package. */
-export function readConsulted(): Map<string, string[]> {
+export function readConsulted(source: ReleaseSource): Map<string, string[]> {
   const files = new Map<string, string[]>();
   for (const [module, folders] of SOURCES) {
-    const cwd = moduleDirectory(module);
+    const cwd = source.directory(module);
     for (const file of globSync(`${folders}/**/*.go`, { cwd }).sort()) {
       if (NOT_PRODUCT.test(file)) continue;
       const uses = readFileSync(`${cwd}/${file}`, "utf8").matchAll(/features?\.([A-Z]\w+)/g);

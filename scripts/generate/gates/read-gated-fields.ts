@@ -1,7 +1,9 @@
 /** Finds the paths of the fields that Kubernetes' types mark with a `+featureGate` tag. */
 import { globSync, readFileSync } from "node:fs";
-import { builtinSchema } from "../../../packages/kinds/src/builtin-schema.ts";
+import type { ReleaseSource } from "../../../bench/src/targets/release-source.ts";
 import type { TypeTable, ValueTable } from "../../../packages/schema/src/kind.ts";
+import type { SchemaRegistry } from "../../../packages/schema/src/schema-registry.ts";
+import type { ReleaseGates } from "../release/release-gates.ts";
 import { typesDirectory } from "./read-resources.ts";
 
 const POD_SPEC = "io.k8s.api.core.v1.PodSpec";
@@ -20,8 +22,6 @@ const NEVER_DROPPED = new Set([
 /** Claim templates in pods and StatefulSets keep their gated fields; the claims made from them lose them. */
 const NOT_ENTERED = new Set(["PersistentVolumeClaimTemplate.spec", "StatefulSetSpec.volumeClaimTemplates"]);
 
-const schema = builtinSchema({ isEnabled: () => true });
-
 /** The tagged fields of the stored kinds. */
 export interface TaggedFields {
   /** Paths by gate, by `<Kind>.<group>`; those inside a pod spec under `PodSpec`. */
@@ -32,12 +32,12 @@ export interface TaggedFields {
 }
 
 /** The gates of each tagged field, by `<model name>.<JSON name>`. */
-function readTags(): Map<string, string[]> {
+function readTags(source: ReleaseSource, schema: SchemaRegistry): Map<string, string[]> {
   const tags = new Map<string, string[]>();
   for (const { group, versions } of schema.groups()) {
     for (const { version, resources } of versions) {
       const prefix = schema.typeOf(resources[0]!).name.replace(/\w+$/, "");
-      for (const file of globSync(`${typesDirectory({ group, version })}/types*.go`)) {
+      for (const file of globSync(`${typesDirectory(source, { group, version })}/types*.go`)) {
         const structs = readFileSync(file, "utf8").matchAll(/^type (\w+) struct \{\n([\s\S]*?)^\}/gm);
         for (const [, struct, body] of structs) {
           const type = struct === "EphemeralContainerCommon" ? "EphemeralContainer" : struct;
@@ -57,13 +57,15 @@ function readTags(): Map<string, string[]> {
 
 /** A path has `[]` after a list and `*` for the values of a map: `devices[].capacity.*.requestPolicy`. */
 export function readGatedFields(
-  canBeSet: (gate: string) => boolean,
-  exists: (gate: string) => boolean,
+  source: ReleaseSource,
+  schema: SchemaRegistry,
+  { settable, specs }: ReleaseGates,
 ): TaggedFields {
-  const tags = readTags();
+  const canBeSet = (gate: string) => settable.includes(gate);
+  const tags = readTags(source, schema);
   const found: TaggedFields = { paths: new Map(), podSpecs: new Map(), problems: [] };
   for (const [field, gates] of tags) {
-    for (const gate of gates.filter((name) => !exists(name) && !REMOVED.has(name))) {
+    for (const gate of gates.filter((name) => !specs.has(name) && !REMOVED.has(name))) {
       found.problems.push(`no rule for the field ${field}: its tag names ${gate}, which is not a gate`);
     }
   }

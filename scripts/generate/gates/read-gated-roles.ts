@@ -1,13 +1,20 @@
-/** Runs gated-roles.go, with the Go modules that kube-apiserver is built from. */
-import { execFileSync } from "node:child_process";
+/** Runs gated-roles.go with the Go modules of a release. */
 import { fileURLToPath } from "node:url";
+import type { ReleaseSource } from "../../../bench/src/targets/release-source.ts";
+import type { KubernetesObject } from "../../../packages/object/src/index.ts";
 
 const PROGRAM = fileURLToPath(new URL("gated-roles.go", import.meta.url));
-const MODULE = fileURLToPath(new URL("../../../bench/reference/apiserver", import.meta.url));
 
-/** The JSON of each bootstrap role and binding that depends on a gate. */
-export function readGatedRoles(): string[] {
-  // Its stderr has a warning for each GA gate that it sets; a failure throws with all of it.
-  const output = execFileSync("go", ["run", PROGRAM], { cwd: MODULE, encoding: "utf8", stdio: "pipe" });
-  return output.trim().split("\n");
+/** An object as it is with all gates enabled; its other fields name the gates that its parts need. */
+export interface GatedRole {
+  readonly object: KubernetesObject;
+}
+
+/** Each bootstrap role and binding that depends on a gate. */
+export function readGatedRoles(source: ReleaseSource, settable: readonly string[]): GatedRole[] {
+  return source
+    .go("run", PROGRAM, ...settable)
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
 }

@@ -203,3 +203,5 @@ func writeGzipLines(path string, rows []any) {
 	check(packed.Close())
 	check(file.Close())
 }
+
+func init() { fixtureWriter = writeFixtures }

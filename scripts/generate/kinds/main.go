@@ -1,44 +1,38 @@
 // Command kinds writes the tables of packages/schema/src/generated from the Go types of the Kubernetes API and from
-// the discovery and OpenAPI documents which its repository records. Run it through scripts/generate-kinds.mjs.
+// the discovery and OpenAPI documents which its repository records. Run it through scripts/generate-release.ts,
+// which adds go.mod and scheme.go (newScheme) for the release.
 //
-// The output depends only on the versions in go.mod and on kubernetesVersion: running it twice changes nothing.
+// The output depends only on the release: running it twice changes nothing.
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"strconv"
 )
 
-const (
-	kubernetesVersion = "v1.37.2"
-	kubernetesMinor   = 37
-)
+var kubernetesMinor int
+
+// fixtureWriter is set by fixtures.go, which is left out for all releases but the default one.
+var fixtureWriter func(string, *typeSet)
 
 func main() {
-	if len(os.Args) != 3 {
-		fail("usage: kinds <folder of the generated tables> <folder of the test fixtures>")
+	if len(os.Args) < 4 {
+		fail("usage: kinds <folder of k8s.io/kubernetes> <minor version> <folder of the tables> [<folder of the fixtures>]")
 	}
-	outDir, fixtureDir := os.Args[1], os.Args[2]
-	source := kubernetesDir()
-	discovery := readDiscovery(source)
+	minor, err := strconv.Atoi(os.Args[2])
+	check(err)
+	kubernetesMinor = minor
+	outDir := os.Args[3]
 	types := collectTypes(newScheme())
 	writeTypes(filepath.Join(outDir, "types.json"), types)
 	writeDescriptions(filepath.Join(outDir, "descriptions.json"), types)
 	writeMetadataTexts(filepath.Join(outDir, "metadata-texts.json"))
-	writeResources(filepath.Join(outDir, "resources.json"), discovery, types.scheme)
-	writeFixtures(fixtureDir, types)
-}
-
-// kubernetesDir is where the module k8s.io/kubernetes lies; only its recorded documents are read, it is never built.
-func kubernetesDir() string {
-	out, err := exec.Command("go", "mod", "download", "-json", "k8s.io/kubernetes@"+kubernetesVersion).Output()
-	check(err)
-	var module struct{ Dir string }
-	check(json.Unmarshal(out, &module))
-	return module.Dir
+	writeResources(filepath.Join(outDir, "resources.json"), readDiscovery(os.Args[1]), types.scheme)
+	if fixtureWriter != nil {
+		fixtureWriter(os.Args[4], types)
+	}
 }
 
 func check(err error) {

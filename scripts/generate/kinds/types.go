@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/kube-openapi/pkg/common"
+	"k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 	generated "k8s.io/kubernetes/pkg/generated/openapi"
 )
@@ -47,16 +48,26 @@ func modelName(t reflect.Type) string {
 	if namer, ok := reflect.Zero(t).Interface().(modelNamer); ok {
 		return namer.OpenAPIModelName()
 	}
-	fail("no OpenAPI model name for %s.%s", t.PkgPath(), t.Name())
-	return ""
+	return util.ToRESTFriendlyName(t.PkgPath() + "." + t.Name())
+}
+
+// readDefinitions returns the OpenAPI definitions by model name; before 1.35 they are listed by Go package.
+func readDefinitions() map[string]common.OpenAPIDefinition {
+	definitions := map[string]common.OpenAPIDefinition{}
+	refer := func(name string) spec.Ref { return spec.MustCreateRef("#/components/schemas/" + name) }
+	for name, definition := range generated.GetOpenAPIDefinitions(refer) {
+		if strings.Contains(name, "/") {
+			name = util.ToRESTFriendlyName(name)
+		}
+		definitions[name] = definition
+	}
+	return definitions
 }
 
 func collectTypes(scheme *runtime.Scheme) *typeSet {
 	set := &typeSet{
-		definitions: generated.GetOpenAPIDefinitions(func(name string) spec.Ref {
-			return spec.MustCreateRef("#/components/schemas/" + name)
-		}),
-		lines: map[string][]string{}, texts: map[string][]string{},
+		definitions: readDefinitions(),
+		lines:       map[string][]string{}, texts: map[string][]string{},
 		kinds: map[string]map[string]string{}, gvks: map[string][]string{}, scheme: scheme,
 	}
 	for gvk, t := range scheme.AllKnownTypes() {

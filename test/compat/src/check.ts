@@ -1,5 +1,6 @@
 /** Replays case files on Quorate and compares the outcomes with a recording. */
 import { messageOf } from "@quorate/base";
+import { DEFAULT_VERSION, KUBERNETES } from "@quorate/base/kubernetes-version";
 import { byProfile, type CaseFile } from "./case-file.ts";
 import { ASPECTS, compare, type Difference } from "./compare.ts";
 import type { Outcome } from "./outcome.ts";
@@ -7,6 +8,7 @@ import { Player } from "./player.ts";
 import { readLists } from "./read-lists.ts";
 import { readRecording } from "./recording.ts";
 import { startQuorate } from "./start-quorate.ts";
+import { profileFor } from "./target.ts";
 
 /** A difference in one step. */
 export interface Finding extends Difference {
@@ -21,6 +23,8 @@ export interface FileResult {
   readonly name: string;
   /** The number of steps, set-up not counted. */
   readonly compared: number;
+  /** Of these, the steps whose resource kube-apiserver does not serve. */
+  readonly unserved: number;
   readonly findings: readonly Finding[];
   /** Why it could not be replayed. */
   readonly error?: string;
@@ -33,6 +37,18 @@ const DOCUMENTED = readLists<{ case?: string; diff?: string; reason: string }>("
     reason: entry.reason,
   }),
 );
+
+function isUnserved({ code, message, object }: Outcome): boolean {
+  return code === 404 && /could not find the requested resource|page not found/.test(`${message ?? object}`);
+}
+
+/** Deviation: earlier releases validate an update twice and list its errors twice; Quorate lists them once. */
+function withoutRepeats(outcome: Outcome): Outcome {
+  const causes = outcome.causes && [
+    ...new Map(outcome.causes.map((cause) => [cause.join(), cause])).values(),
+  ];
+  return { ...outcome, causes };
+}
 
 function findingsOf(file: CaseFile, want: readonly Outcome[], got: readonly Outcome[]): Finding[] {
   return file.steps.flatMap((step, index) => {
@@ -49,18 +65,26 @@ function findingsOf(file: CaseFile, want: readonly Outcome[], got: readonly Outc
 }
 
 /** Starts one server for each profile. `recordings` is the folder to compare with. */
-export async function check(files: readonly CaseFile[], recordings: string): Promise<FileResult[]> {
+export async function check(
+  files: readonly CaseFile[],
+  recordings: string,
+  version = DEFAULT_VERSION,
+): Promise<FileResult[]> {
   const results: FileResult[] = [];
   for (const group of byProfile(files)) {
-    const server = await startQuorate(group[0]!.profile);
+    const server = await startQuorate(await profileFor(group[0]!.profile, version), version.release);
     const player = new Player(server, false);
     for (const file of group) {
       const { name, steps } = file;
       try {
-        const findings = findingsOf(file, readRecording(recordings, file), await player.play(steps));
-        results.push({ name, compared: steps.filter(({ quiet }) => !quiet).length, findings });
+        const comparable = (all: Outcome[]) =>
+          version.release < KUBERNETES.minor ? all.map(withoutRepeats) : all;
+        const want = comparable(readRecording(recordings, file));
+        const findings = findingsOf(file, want, comparable(await player.play(steps)));
+        const unserved = steps.filter(({ quiet }, index) => !quiet && isUnserved(want[index]!)).length;
+        results.push({ name, compared: steps.filter(({ quiet }) => !quiet).length, unserved, findings });
       } catch (error) {
-        results.push({ name, compared: 0, findings: [], error: `${name}: ${messageOf(error)}` });
+        results.push({ name, compared: 0, unserved: 0, findings: [], error: `${name}: ${messageOf(error)}` });
       }
     }
     player.close();
@@ -91,5 +115,9 @@ export function totalsOf(results: readonly FileResult[]): string {
     const share = (Math.floor(10_000 * (1 - open / Math.max(steps, 1))) / 100).toFixed(2);
     return `${aspect.padEnd(9)}${share.padStart(6)} %  ${open} differ, ${all.length - open} documented`;
   });
-  return [`${steps} steps in ${results.length} files`, ...rows].join("\n");
+  const unserved = results.reduce((sum, result) => sum + result.unserved, 0);
+  return [
+    `${steps} steps in ${results.length} files, ${unserved} of them to paths that are not served`,
+    ...rows,
+  ].join("\n");
 }

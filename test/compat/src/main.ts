@@ -1,7 +1,7 @@
 /** `npm run compat`: records, checks, and reports coverage. README.md describes the commands. */
 import { join } from "node:path";
 import { messageOf } from "@quorate/base";
-import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
+import { gitVersionOf, KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import { Command, InvalidArgumentError } from "commander";
 import { CACHE, type CaseFile, loadCaseFiles } from "./case-file.ts";
 import { printCoverage } from "./coverage.ts";
@@ -9,12 +9,16 @@ import { stringifyExact } from "./exact-json.ts";
 import { record } from "./record.ts";
 import { isRecorded, readRecording, recordingsOf } from "./recording.ts";
 import { findPrograms } from "./start-kube-apiserver.ts";
+import { readTarget } from "./target.ts";
 
-interface CheckFlags {
-  readonly seed?: number;
-  readonly scale: number;
+interface RecordFlags {
   readonly release: string;
   readonly apiserver?: string;
+}
+
+interface CheckFlags extends RecordFlags {
+  readonly seed?: number;
+  readonly scale: number;
   readonly max: number;
   readonly messages: boolean;
   readonly full?: boolean;
@@ -28,7 +32,7 @@ function wholeNumber(text: string): number {
 
 async function printCheck(files: readonly CaseFile[], recordings: string, flags: CheckFlags): Promise<void> {
   const { check, describe, isFailure, totalsOf } = await import("./check.ts");
-  const results = await check(files, recordings);
+  const results = await check(files, recordings, await readTarget(flags.release));
   const open = results
     .flatMap(({ findings }) => findings)
     .filter(({ reason, aspect }) => reason === undefined && (flags.messages || aspect !== "message"));
@@ -44,19 +48,28 @@ async function printCheck(files: readonly CaseFile[], recordings: string, flags:
   if (open.some(isFailure) || results.some(({ error }) => error)) process.exitCode = 1;
 }
 
+async function recordFiles(
+  files: readonly CaseFile[],
+  flags: RecordFlags,
+  folder?: string,
+): Promise<boolean> {
+  const version = await readTarget(flags.release);
+  return record(files, await findPrograms(gitVersionOf(version.release), flags.apiserver), version, folder);
+}
+
 async function runCheck(filters: string[], flags: CheckFlags): Promise<void> {
   const { seed, scale } = flags;
   if (seed === undefined) return printCheck(await loadCaseFiles(filters), recordingsOf(flags.release), flags);
   const files = await loadCaseFiles(filters.length === 0 ? ["generated"] : filters, { seed, scale });
   const folder = join(CACHE, "seeds", `${flags.release}-${seed}-${scale}`);
   const missing = files.filter((file) => !isRecorded(folder, file));
-  if (missing.length > 0) await record(missing, await findPrograms(flags.apiserver), folder);
+  if (missing.length > 0) await recordFiles(missing, flags, folder);
   await printCheck(files, folder, flags);
 }
 
-async function runRecord(filters: string[], flags: { apiserver?: string }): Promise<void> {
+async function runRecord(filters: string[], flags: RecordFlags): Promise<void> {
   const files = await loadCaseFiles(filters);
-  if (!(await record(files, await findPrograms(flags.apiserver)))) process.exitCode = 1;
+  if (!(await recordFiles(files, flags))) process.exitCode = 1;
 }
 
 async function runShow(filter: string, title: string | undefined, flags: { release: string }): Promise<void> {
@@ -74,11 +87,16 @@ async function runShow(filter: string, title: string | undefined, flags: { relea
 }
 
 const APISERVER = ["--apiserver <path>", "the kube-apiserver to run"] as const;
-const RELEASE = ["--release <version>", "the release whose recordings are used", KUBERNETES_VERSION] as const;
+const RELEASE = [
+  "--release <version>",
+  "the release to compare, as 1.35, or 1.37-as-1.35 for an emulated one",
+  KUBERNETES_VERSION,
+] as const;
 const program = new Command("compat").description("compare Quorate's responses with kube-apiserver's");
 program
   .command("record [files...]")
   .description("record kube-apiserver's responses")
+  .option(...RELEASE)
   .option(...APISERVER)
   .action(runRecord);
 program

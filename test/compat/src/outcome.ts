@@ -1,4 +1,5 @@
 /** What is kept of a response: everything but the values that no two servers share. */
+import { hash } from "node:crypto";
 import { valueAt } from "./changes.ts";
 import { type Fields, isFields } from "./exact-json.ts";
 import type { Step } from "./step.ts";
@@ -108,9 +109,26 @@ function scrubberOf(step: Step): (value: unknown) => unknown {
   return scrub;
 }
 
+function keyedByName(items: unknown): Fields {
+  const nameOf = (item: unknown) =>
+    ["metadata.namespace", "metadata.name", "name"].flatMap((path) => valueAt(item, path) ?? []).join("/");
+  return Object.fromEntries(((items ?? []) as unknown[]).map((item) => [nameOf(item), item]));
+}
+
+function hashedValues(map: unknown): Fields {
+  const inOrder = (_key: string, value: unknown) =>
+    isFields(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+  const hashOf = (value: unknown) => hash("sha256", JSON.stringify(value, inOrder)).slice(0, 6);
+  return Object.fromEntries(Object.entries(map ?? {}).map(([key, value]) => [key, hashOf(value)]));
+}
+
 function comparedPart(step: Step, body: unknown): unknown {
   if (step.only) return Object.fromEntries(step.only.map((path) => [path, select(body, path)]));
   if (!isFields(body)) return body;
+  if (step.hashed)
+    return Object.fromEntries(step.hashed.map((path) => [path, hashedValues(valueAt(body, path))]));
+  if (step.byName)
+    return { ...body, ...Object.fromEntries(step.byName.map((name) => [name, keyedByName(body[name])])) };
   if (body.kind === "Table") return withoutAges(body);
   const conditions = valueAt(body, "status.conditions");
   // Several controllers write these, in any order.

@@ -2,20 +2,23 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type EffectiveVersion, KUBERNETES_VERSION, versionText } from "@quorate/base/kubernetes-version";
 import { byProfile, type CaseFile } from "./case-file.ts";
 import { keepCounters } from "./coverage-counters.ts";
 import type { Outcome } from "./outcome.ts";
 import { Player } from "./player.ts";
 import { recordingsOf, writeRecording } from "./recording.ts";
 import { type Programs, startKubeApiserver } from "./start-kube-apiserver.ts";
+import { profileFor, targetName } from "./target.ts";
 
 /** A set-up that kube-apiserver rejects is a mistake in the case file: its cases would compare only 404s. */
-function report({ name, steps }: CaseFile, outcomes: readonly Outcome[]): boolean {
+function report({ name, steps }: CaseFile, outcomes: readonly Outcome[], needsSetUp: boolean): boolean {
   const codes = outcomes.filter((_, index) => !steps[index]!.quiet).map(({ code }) => code);
   const counts = [...Map.groupBy(codes.sort(), (code) => code)].map(
     ([code, all]) => `${all.length} x ${code}`,
   );
   console.log(`${name}: ${counts.join(", ")}`);
+  if (!needsSetUp) return true;
   const failed = [...steps.keys()].filter((index) => steps[index]!.quiet && outcomes[index]!.code !== 200);
   for (const index of failed) {
     const { code, message, object } = outcomes[index]!;
@@ -27,38 +30,44 @@ function report({ name, steps }: CaseFile, outcomes: readonly Outcome[]): boolea
   return failed.length === 0;
 }
 
-async function releaseOf(player: Player): Promise<string> {
+async function checkRelease(player: Player, release: number): Promise<void> {
   const [version] = await player.play([{ title: "version", method: "GET", path: "/version" }]);
-  const { major, minor } = version!.object as { major: string; minor: string };
-  return `${major}.${minor}`;
+  const { minor } = version!.object as { minor: string };
+  if (Number(minor) === release) return;
+  throw new Error(
+    `this kube-apiserver is 1.${minor}, not ${versionText(release)}: name another with --apiserver`,
+  );
 }
 
 /**
- * Starts one kube-apiserver for each profile. Without `folder` it replaces the committed recordings of that
- * server's release and keeps the coverage counters. Resolves with whether every set-up succeeded.
+ * Starts one kube-apiserver for each profile. Without `folder` it replaces the committed recordings of
+ * `version`. Resolves with whether every set-up succeeded; other releases may lack what a set-up needs.
  */
 export async function record(
   files: readonly CaseFile[],
   programs: Programs,
+  version: EffectiveVersion,
   folder?: string,
 ): Promise<boolean> {
+  const isDefault = targetName(version) === KUBERNETES_VERSION;
   let isSound = true;
   for (const group of byProfile(files)) {
     const counters = await mkdtemp(join(tmpdir(), "quorate-compat-counters-"));
-    const server = await startKubeApiserver(group[0]!.profile, programs, counters);
+    const server = await startKubeApiserver(await profileFor(group[0]!.profile, version), programs, counters);
     const player = new Player(server, true);
     try {
-      const target = folder ?? recordingsOf(await releaseOf(player));
+      await checkRelease(player, version.release);
+      const target = folder ?? recordingsOf(targetName(version));
       for (const file of group) {
         const outcomes = await player.play(file.steps);
         writeRecording(target, file, outcomes);
-        isSound = report(file, outcomes) && isSound;
+        isSound = report(file, outcomes, isDefault) && isSound;
       }
     } finally {
       player.close();
       await server.stop();
     }
-    if (folder === undefined) await keepCounters(counters, group);
+    if (folder === undefined && isDefault) await keepCounters(counters, group);
     await rm(counters, { recursive: true, force: true });
   }
   return isSound;

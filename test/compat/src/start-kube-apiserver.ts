@@ -4,9 +4,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { freePorts } from "@quorate/base/free-ports";
+import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import { type ServerChild, startChild, untilReady } from "@quorate/bench/child";
 import { isReady } from "@quorate/bench/ready";
 import { buildReferences } from "@quorate/bench/reference-binaries";
+import { ReleaseSource } from "@quorate/bench/release-source";
 import { type Profile, prepareServer, type Server } from "./profile.ts";
 
 const READY_LIMIT_MS = 240_000;
@@ -22,14 +24,17 @@ function findOnPath(name: string): string | undefined {
   return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 }
 
-/** Prefers a kube-apiserver with coverage counters. `apiserver` overrides the search. */
-export async function findPrograms(apiserver?: string): Promise<Programs> {
+/** For the default release it prefers a build with coverage counters. `apiserver` overrides the search. */
+export async function findPrograms(gitVersion: string, apiserver?: string): Promise<Programs> {
   const build = async (program: "etcd" | "apiserver-cover") =>
     (await buildReferences((line) => console.error(line), [program]))[program];
   return {
     etcd: findOnPath("etcd") ?? (await build("etcd")),
     apiserver:
       apiserver ??
+      (gitVersion === KUBERNETES_RELEASE
+        ? undefined
+        : new ReleaseSource(gitVersion).buildApiserver(console.error)) ??
       findOnPath("kube-apiserver-cover") ??
       findOnPath("kube-apiserver") ??
       (await build("apiserver-cover")),

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SystemClock } from "@quorate/base";
+import { KUBERNETES, versionText } from "@quorate/base/kubernetes-version";
 import { LocalKv } from "@quorate/mvcc";
 import { completeFlags } from "@quorate/server/complete-flags";
 import { readCredentials, serveMemberApi } from "@quorate/server/member-api";
@@ -15,11 +16,12 @@ import { type Profile, prepareServer, type Server } from "./profile.ts";
 const OWN_FLAGS = ["--controllers=-namespace-controller", "--listen-peer-urls=http://127.0.0.1:2380"];
 
 /** Resolves once the bootstrap objects exist. */
-export async function startQuorate(profile: Profile): Promise<Server> {
+export async function startQuorate(profile: Profile, release: number): Promise<Server> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-compat-"));
   const { port, credentials, args } = await prepareServer(profile, directory);
+  const version = release === KUBERNETES.minor ? [] : [`--kubernetes-version=${versionText(release)}`];
   const command = addServeFlags(new Command("serve")).exitOverride();
-  command.parse([...args, ...OWN_FLAGS, `--data-dir=${directory}`], { from: "user" });
+  command.parse([...args, ...OWN_FLAGS, ...version, `--data-dir=${directory}`], { from: "user" });
   const options = await completeFlags(command.opts() as ServeFlags);
   const kv = await LocalKv.open({ clock: new SystemClock() });
   const log = openLog("error", options.name, options.logFormat);

@@ -19,6 +19,10 @@ export interface RequestOptions {
   readonly without?: readonly string[];
   /** Compares only these paths of a successful response. */
   readonly only?: readonly string[];
+  /** Compares these lists of a successful response by the names of their items, not by position. */
+  readonly byName?: readonly string[];
+  /** Compares only these maps of a successful response, by a hash of each value: for large documents. */
+  readonly hashed?: readonly string[];
   /** Later requests can use values of the response as `{{id:path}}`. */
   readonly id?: string;
   /** Set-up: the response is not compared. */

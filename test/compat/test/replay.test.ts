@@ -1,8 +1,14 @@
-import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
+import {
+  effectiveVersion,
+  KUBERNETES,
+  KUBERNETES_VERSION,
+  RELEASE_MINORS,
+  versionText,
+} from "@quorate/base/kubernetes-version";
 import test from "ava";
 import { byProfile, loadCaseFiles } from "../src/case-file.ts";
 import { check, describe, type FileResult, isFailure } from "../src/check.ts";
-import { recordingsOf } from "../src/recording.ts";
+import { isRecorded, recordingsOf } from "../src/recording.ts";
 
 for (const files of byProfile(await loadCaseFiles([]))) {
   let results: Promise<FileResult[]> | undefined;
@@ -16,4 +22,23 @@ for (const files of byProfile(await loadCaseFiles([]))) {
       t.is(failures.length, 0, failures.slice(0, 10).join("\n"));
     });
   }
+}
+
+const sample = await loadCaseFiles(["releases/rules"]);
+// Not serial: the releases run side by side in this process.
+for (const release of RELEASE_MINORS.filter((minor) => minor !== KUBERNETES.minor)) {
+  const isAbsent =
+    release !== RELEASE_MINORS[0] && !isRecorded(recordingsOf(versionText(release)), sample[0]!);
+  (isAbsent ? test.skip : test)(
+    `${versionText(release)} has the fields, resources and rules of its kube-apiserver`,
+    async (t) => {
+      const [result] = await check(sample, recordingsOf(versionText(release)), effectiveVersion(release));
+      t.is(result!.error, undefined);
+      t.true(result!.compared > 0);
+      t.deepEqual(
+        result!.findings.filter(isFailure).map((finding) => describe(finding)),
+        [],
+      );
+    },
+  );
 }

@@ -136,7 +136,7 @@ export class OpenApiRoutes {
   }
 
   async #make(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
-    const descriptions = await loadDescriptions();
+    const descriptions = await loadDescriptions(this.#schema.differences);
     const pieces =
       name === "v2"
         ? openApiV2Text(this.#schema, descriptions, others)
@@ -146,7 +146,11 @@ export class OpenApiRoutes {
 
   async #makeProtobuf(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
     if (name === "v2.protobuf") {
-      const document = openApiV2Document(this.#schema, await loadDescriptions(), others);
+      const document = openApiV2Document(
+        this.#schema,
+        await loadDescriptions(this.#schema.differences),
+        others,
+      );
       return new CachedDocument(await finish(openApiV2Protobuf(document)), PROTOBUF.v2);
     }
     const { body } = await this.#document(name.replace(".protobuf", ""));

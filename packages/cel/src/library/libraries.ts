@@ -1,11 +1,11 @@
-/** All functions by name, for new expressions and for stored ones. */
+/** All functions by name, for each release of Kubernetes. */
 import type { Type } from "../type/type.ts";
 import { AUTHORIZATION } from "./authorization.ts";
 import { CALENDAR } from "./calendar.ts";
 import { COLLECTIONS } from "./collections.ts";
 import { CONVERSIONS } from "./conversions.ts";
 import { declare, type Overload } from "./declaration.ts";
-import { LISTS, LISTS_OF_1_37, OPTIONALS } from "./lists.ts";
+import { LISTS, LISTS_OF_1_34, LISTS_OF_1_37, OPTIONALS } from "./lists.ts";
 import { NAMED_FORMATS } from "./named-formats.ts";
 import { NETWORK, NETWORK_TYPES } from "./network.ts";
 import { OPERATORS } from "./operators.ts";
@@ -31,7 +31,6 @@ const ALL: readonly Overload[] = [
   ...NETWORK,
   ...URLS,
   ...QUANTITIES,
-  ...VERSIONS,
   ...NAMED_FORMATS,
   ...AUTHORIZATION,
 ];
@@ -45,10 +44,22 @@ export const PATCH_FUNCTIONS: readonly Overload[] = declare({
 /** Types of the libraries' values that expressions can name. */
 export const OPAQUE_TYPES: readonly Type[] = NETWORK_TYPES;
 
-/** What new expressions may call. */
-export const FUNCTIONS: ReadonlyMap<string, readonly Overload[]> = Map.groupBy(ALL, ({ name }) => name);
-/** What stored expressions may call. */
-export const NEWEST_FUNCTIONS: ReadonlyMap<string, readonly Overload[]> = Map.groupBy(
-  [...ALL, ...LISTS_OF_1_37],
-  ({ name }) => name,
-);
+/** Libraries by the minor version of Kubernetes that added them. */
+const ADDED: readonly (readonly [since: number, functions: readonly Overload[]])[] = [
+  [33, VERSIONS],
+  [34, LISTS_OF_1_34],
+  [37, LISTS_OF_1_37],
+];
+const byMinor = new Map<number, ReadonlyMap<string, readonly Overload[]>>();
+
+/** The functions that a minor version of Kubernetes has, by name. */
+export function functionsOf(minor: number): ReadonlyMap<string, readonly Overload[]> {
+  if (!byMinor.has(minor)) {
+    const added = ADDED.flatMap(([since, functions]) => (since <= minor ? functions : []));
+    byMinor.set(
+      minor,
+      Map.groupBy([...ALL, ...added], ({ name }) => name),
+    );
+  }
+  return byMinor.get(minor)!;
+}

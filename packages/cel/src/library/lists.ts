@@ -119,12 +119,6 @@ const hasAll = (list: List, items: List) => items.every((item) => indexOf(list, 
 /** Functions of lists and `sets.*`. */
 export const LISTS = [
   ...declare({
-    "list_slice: (list<T>).slice(int, int) -> list<T>": slice,
-    "list_flatten: (list<list<T>>).flatten() -> list<T>": flatten,
-    "list_flatten_int: (list<dyn>).flatten(int) -> list<dyn>": flatten,
-    "lists_range: lists.range(int) -> list<int>": range,
-    "list_reverse: (list<T>).reverse() -> list<T>": (list: List) => list.toReversed(),
-    "list_distinct: (list<T>).distinct() -> list<T>": distinct,
     "list_a_index_of_int: (list<A>).indexOf(A) -> int": indexOf,
     "list_a_last_index_of_int: (list<A>).lastIndexOf(A) -> int": (list: List, item: unknown) =>
       list.findLastIndex((other) => equal(other, item)),
@@ -135,10 +129,27 @@ export const LISTS = [
       a.some((item) => indexOf(b, item) >= 0),
   }),
   ...forEachType(ORDERED, {
-    "list_$_sort: (list<$>).sort() -> list<$>": (list: List) => sortBy(list, list),
     "list_$_is_sorted_bool: (list<$>).isSorted() -> bool": isSorted,
     "list_$_max_$: (list<$>).max() -> $": extreme("max", 1),
     "list_$_min_$: (list<$>).min() -> $": extreme("min", -1),
+  }),
+  ...Object.entries(ZEROS).flatMap(([type, zero]) =>
+    declare({ [`list_${type}_sum_${type}: (list<${type}>).sum() -> ${type}`]: sum(zero) }),
+  ),
+];
+
+/** cel-go's list extensions, which Kubernetes has since 1.34. */
+export const LISTS_OF_1_34 = [
+  ...declare({
+    "list_slice: (list<T>).slice(int, int) -> list<T>": slice,
+    "list_flatten: (list<list<T>>).flatten() -> list<T>": flatten,
+    "list_flatten_int: (list<dyn>).flatten(int) -> list<dyn>": flatten,
+    "lists_range: lists.range(int) -> list<int>": range,
+    "list_reverse: (list<T>).reverse() -> list<T>": (list: List) => list.toReversed(),
+    "list_distinct: (list<T>).distinct() -> list<T>": distinct,
+  }),
+  ...forEachType(ORDERED, {
+    "list_$_sort: (list<$>).sort() -> list<$>": (list: List) => sortBy(list, list),
   }),
   ...ORDERED.flatMap((type) =>
     declare({
@@ -146,12 +157,9 @@ export const LISTS = [
         sortBy,
     }),
   ),
-  ...Object.entries(ZEROS).flatMap(([type, zero]) =>
-    declare({ [`list_${type}_sum_${type}: (list<${type}>).sum() -> ${type}`]: sum(zero) }),
-  ),
 ];
 
-/** Added in 1.37, so available only to stored expressions. */
+/** What Kubernetes' own list library has since 1.37. */
 export const LISTS_OF_1_37 = declare({
   "list_includes_dyn_dyn: (dyn).includes(dyn) -> bool": includes,
 });

@@ -35,6 +35,7 @@ export interface PolicyOptions {
   readonly hasAuthorizer?: boolean;
   /** See EnvironmentOptions. */
   readonly isStored?: boolean;
+  readonly minCompatibility?: number | undefined;
   /** In their order: each may use those before it. Absent: there is no `variables`. */
   readonly variables?: readonly NamedExpression[];
   /** Types of `object` (also of `oldObject`) and `params`, where they are known; `dyn` otherwise. */
@@ -64,7 +65,7 @@ export class PolicyExpressions {
   readonly #compiled = new BoundedCache<string, Compiled>(CACHED_MAX);
 
   constructor(options: PolicyOptions = {}) {
-    const { hasParams, hasAuthorizer, isStored = false, variables } = options;
+    const { hasParams, hasAuthorizer, isStored = false, minCompatibility, variables } = options;
     const { object = DYN, params = DYN } = options.types ?? {};
     const types = new Map<string, Type>();
     const declared: Record<string, Type | Shape> = {
@@ -77,7 +78,7 @@ export class PolicyExpressions {
       ...(hasAuthorizer && { authorizer: AUTHORIZER, "authorizer.requestResource": RESOURCE_CHECK }),
     };
     const environment = (names: EnvironmentOptions["variables"], more: Partial<EnvironmentOptions> = {}) =>
-      new Environment({ variables: names, isStored, ...more });
+      new Environment({ variables: names, isStored, minCompatibility, ...more });
     this.#messageEnvironment = environment(declared);
     this.#environment = hasAuthorizer ? environment(withAuthorizer) : this.#messageEnvironment;
     let forPatches: Environment | undefined;

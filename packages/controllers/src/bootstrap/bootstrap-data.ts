@@ -5,6 +5,7 @@ import { type KubernetesObject, parseJson } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { BootstrapObject } from "./bootstrap-object.ts";
 import { withGatedRoles } from "./gated-roles.ts";
+import { bootstrapKey, withDifferences } from "./release-objects.ts";
 import { isVersionServed, turnedOnVersions } from "./served-versions.ts";
 
 const FILE = new URL("../generated/bootstrap-objects.json", import.meta.url);
@@ -18,9 +19,9 @@ function isServed(schema: SchemaRegistry, object: KubernetesObject): boolean {
 
 /** The bootstrap objects whose kinds are served. */
 export async function readBootstrapObjects(schema: SchemaRegistry): Promise<readonly BootstrapObject[]> {
-  const defaults = parseJson(await readFile(FILE, "utf8")) as KubernetesObject[];
-  const objects =
-    schema.gates === DEFAULT_FEATURE_GATES ? defaults : await withGatedRoles(defaults, schema.gates);
+  const stored = parseJson(await readFile(FILE, "utf8")) as KubernetesObject[];
+  const defaults = withDifferences(stored, schema.differences?.bootstrapObjects, bootstrapKey);
+  const objects = schema.gates === DEFAULT_FEATURE_GATES ? defaults : await withGatedRoles(defaults, schema);
   const services = schema.findKnownResource("apiregistration.k8s.io", "v1", "apiservices")!;
   const given = objects.flatMap((object) => {
     const { group, version } = parseApiVersion(object.apiVersion)!;

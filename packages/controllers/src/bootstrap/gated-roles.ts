@@ -1,8 +1,10 @@
 /** The bootstrap roles and bindings that depend on feature gates. */
 import { readFile } from "node:fs/promises";
-import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
+import type { FeatureGateName } from "@quorate/base/feature-gates";
 import { type KubernetesObject, parseJson } from "@quorate/object";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { PolicyRule } from "@quorate/schema/api/rbac/v1";
+import { bootstrapKey, withDifferences } from "./release-objects.ts";
 
 const FILE = new URL("../generated/gated-roles.json", import.meta.url);
 
@@ -17,22 +19,24 @@ interface GatedRole {
   readonly urlGates?: Readonly<Record<string, Needs>>;
 }
 
-/** Turns the bootstrap objects of the default gates into those of `gates`. */
+/** Turns the bootstrap objects of the default gates into those of the schema's gates. */
 export async function withGatedRoles(
   defaults: readonly KubernetesObject[],
-  gates: FeatureGates,
+  { gates, differences }: SchemaRegistry,
 ): Promise<KubernetesObject[]> {
-  const keyOf = ({ kind, metadata }: KubernetesObject) => `${kind}/${metadata.namespace}/${metadata.name}`;
   const isMet = (needs: Needs = []) => needs.every((gate) => gates.isEnabled(gate));
-  const objects = new Map(defaults.map((object) => [keyOf(object), object]));
-  for (const gated of parseJson(await readFile(FILE, "utf8")) as unknown as GatedRole[]) {
+  const objects = new Map(defaults.map((object) => [bootstrapKey(object), object]));
+  const stored = parseJson(await readFile(FILE, "utf8")) as unknown as GatedRole[];
+  for (const gated of withDifferences(stored, differences?.gatedRoles, ({ object }) =>
+    bootstrapKey(object),
+  )) {
     const { object, ruleGates, urlGates } = gated;
-    const rules = (object.rules as PolicyRule[] | undefined)?.filter((_, index) => isMet(ruleGates?.[index]));
-    for (const rule of rules ?? []) {
+    const rules = (object.rules as PolicyRule[] | undefined)?.filter((rule, index) => {
       rule.nonResourceURLs &&= rule.nonResourceURLs.filter((url) => isMet(urlGates?.[url]));
-    }
-    if (isMet(gated.gates)) objects.set(keyOf(object), rules ? { ...object, rules } : object);
-    else objects.delete(keyOf(object));
+      return isMet(ruleGates?.[index]) && rule.nonResourceURLs?.length !== 0;
+    });
+    if (isMet(gated.gates)) objects.set(bootstrapKey(object), rules ? { ...object, rules } : object);
+    else objects.delete(bootstrapKey(object));
   }
   return [...objects.values()];
 }

@@ -15,6 +15,10 @@ const AT_START = "onstart";
 const PRIORITIES: readonly (readonly [group: string, version: string, ofGroup: number, ofVersion: number])[] =
   [
     ["certificates.k8s.io", "v1beta1", 17_300, 9],
+    ["certificates.k8s.io", "v1alpha1", 17_300, 1],
+    ["networking.k8s.io", "v1beta1", 17_200, 9],
+    ["storage.k8s.io", "v1beta1", 16_800, 9],
+    ["storage.k8s.io", "v1alpha1", 16_800, 1],
     ["admissionregistration.k8s.io", "v1beta1", 16_700, 12],
     ["admissionregistration.k8s.io", "v1alpha1", 16_700, 9],
     ["scheduling.k8s.io", "v1beta1", 16_600, 9],

@@ -22,7 +22,12 @@ const EXCLUDED: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Warns of a reserved name where validation accepts it: on update, or with the feature gate off. */
-export function staticSuffixWarnings({ metadata }: KubernetesObject): string[] {
+export function staticSuffixWarnings(
+  { metadata }: KubernetesObject,
+  _current: unknown,
+  { gates }: StrategyContext,
+): string[] {
+  if (!gates.hasChange("StaticSuffixWarning")) return [];
   return checkStaticSuffix(metadata.name ?? "").map((why) => `metadata.name: ${why}`);
 }
 
@@ -30,10 +35,10 @@ export function staticSuffixWarnings({ metadata }: KubernetesObject): string[] {
 export function webhookWarnings(
   configuration: MutatingWebhookConfiguration,
   _current: unknown,
-  { gates }: StrategyContext,
+  context: StrategyContext,
 ): string[] {
-  const found = staticSuffixWarnings(configuration);
-  if (!gates.isEnabled("ExcludeAdmissionWebhookVirtualResources")) return found;
+  const found = staticSuffixWarnings(configuration, undefined, context);
+  if (!context.gates.isEnabled("ExcludeAdmissionWebhookVirtualResources")) return found;
   const why = "is excluded from admission webhooks; this rule will have no effect";
   return found.concat(
     (configuration.webhooks ?? []).flatMap(({ rules = [] }, i) =>

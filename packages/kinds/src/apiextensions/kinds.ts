@@ -12,7 +12,7 @@ export const apiextensionsGroup: ApiGroup = {
   kinds: {
     CustomResourceDefinition: {
       ...crdStrategy,
-      validate: (object) => validateCrd(object, undefined),
+      validate: (object, context) => validateCrd(object, undefined, context),
       validateUpdate: validateCrd,
       validateStatus: validateCrdStatus,
       columns: "Name/name Scope Versions Created_At:date Group* Kind* ShortNames* Established:boolean*",

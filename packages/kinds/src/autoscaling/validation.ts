@@ -27,8 +27,11 @@ export function validateAutoscaler(
   const lowest = gates.isEnabled("HPAScaleToZero") || old?.minReplicas === 0 ? 0 : 1;
   if (minReplicas < lowest)
     errors.invalid("spec.minReplicas", minReplicas, `must be greater than or equal to ${lowest}`);
-  if (maxReplicas === 0) errors.required("spec.maxReplicas", "must be set and greater than 0");
-  if (maxReplicas < 0) errors.invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to 1");
+  if (!gates.hasChange("PreciseErrorTypes")) {
+    if (maxReplicas < 1) errors.invalid("spec.maxReplicas", maxReplicas, "must be greater than 0");
+  } else if (maxReplicas === 0) errors.required("spec.maxReplicas", "must be set and greater than 0");
+  else if (maxReplicas < 0)
+    errors.invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to 1");
   if (maxReplicas < minReplicas) {
     errors.invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`");
   }

@@ -1,5 +1,5 @@
 /** The kinds of the core API group. */
-import { labelName, pathSegmentName } from "@quorate/schema";
+import { labelName, pathSegmentName, rfc1035LabelName } from "@quorate/schema";
 import type {
   ComponentStatus,
   ConfigMap,
@@ -38,7 +38,7 @@ import {
   validateNamespaceFinalize,
   validateNamespaceStatus,
 } from "./namespace/validation.ts";
-import { nodeCells } from "./node/columns.ts";
+import { nodeCells, nodeCellsWithoutArchitecture } from "./node/columns.ts";
 import { nodeDefaults } from "./node/defaults.ts";
 import { nodeStrategy } from "./node/strategy.ts";
 import { validateNode, validateNodeStatus, validateNodeUpdate } from "./node/validation.ts";
@@ -131,6 +131,7 @@ export const coreGroup: ApiGroup = {
       columns:
         "Name/name Status Roles Age Version Internal-IP* External-IP* OS-Image* Kernel-Version* Container-Runtime*",
       cells: nodeCells,
+      printedBefore: { change: "DetailedCells", cells: nodeCellsWithoutArchitecture },
     }),
     PersistentVolume: defineKind<PersistentVolume>({
       checksNameOnUpdate: true,
@@ -176,7 +177,8 @@ export const coreGroup: ApiGroup = {
     }),
     Service: defineKind<Service>({
       ...serviceStrategy,
-      checkName: labelName,
+      checkNameOf: (_, { gates }) =>
+        gates.isEnabled("RelaxedServiceNameValidation") ? labelName : rfc1035LabelName,
       validate: validateService,
       validateUpdate: validateServiceUpdate,
       validateStatus: validateServiceStatus,
@@ -191,6 +193,12 @@ export const coreGroup: ApiGroup = {
       warnings: serviceAccountWarnings,
       columns: "Name/name Age",
       cells: nameAndAgeCells,
+      printedBefore: {
+        change: "SecretsColumnRemoved",
+        columns: "Name/name Secrets Age",
+        cells: (account, nowMs) =>
+          nameAndAgeCells(account, nowMs).toSpliced(1, 0, account.secrets?.length ?? 0),
+      },
     }),
   },
   defaults: {

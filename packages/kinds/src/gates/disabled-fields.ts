@@ -5,7 +5,7 @@
  */
 import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
 import { type JsonObject, ownField } from "@quorate/object";
-import type { KindRules, StrategyResource } from "@quorate/schema";
+import type { KindRules, ReleaseDifferences, StrategyResource } from "@quorate/schema";
 import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
 import { dropInitContainerAnnotations } from "../core/pod/annotations.ts";
 import { POD_SPEC_PATHS, TAGGED_FIELDS } from "../generated/gated-fields.ts";
@@ -14,20 +14,21 @@ import { type Drop, UNTAGGED_FIELDS } from "./untagged-fields.ts";
 
 type Part = "object" | "status";
 
-const TAGGED: Readonly<Record<string, Partial<Record<FeatureGateName, readonly string[]>>>> = TAGGED_FIELDS;
+type TaggedFields = ReleaseDifferences["gatedFields"];
 
-/** The rules of a kind for `RuleStrategy`; none if it has no gated fields. */
-export function disabledFieldRules({ group, kind }: StrategyResource): KindRules {
+/** The rules of a kind for `RuleStrategy`; none if it has no gated fields. `more`: those of another release. */
+export function disabledFieldRules({ group, kind }: StrategyResource, more: TaggedFields = {}): KindRules {
   const scope = group === "" ? kind : `${kind}.${group}`;
-  if (![TAGGED, UNTAGGED_FIELDS, POD_SPEC_PATHS].some((table) => Object.hasOwn(table, scope))) return {};
+  if (![TAGGED_FIELDS, more, UNTAGGED_FIELDS, POD_SPEC_PATHS].some((table) => Object.hasOwn(table, scope)))
+    return {};
   // A strategy belongs to one server, so this is computed once.
   let known: { gates: FeatureGates } & Record<Part, Drop<JsonObject>[]>;
   return {
     dropsAfterGeneration: scope === "ResourceSlice.resource.k8s.io",
     dropDisabledFields(next, current, { gates, subresource }) {
       if (known?.gates !== gates) {
-        const object = [...dropsOf(scope, "object", gates), ...podSpecDropsOf(scope, gates)];
-        known = { gates, object, status: dropsOf(scope, "status", gates) };
+        const object = [...dropsOf(scope, "object", gates, more), ...podSpecDropsOf(scope, gates, more)];
+        known = { gates, object, status: dropsOf(scope, "status", gates, more) };
       }
       for (const drop of subresource === "status" ? known.status : known.object) {
         drop(next as unknown as JsonObject, current as JsonObject | undefined);
@@ -36,10 +37,18 @@ export function disabledFieldRules({ group, kind }: StrategyResource): KindRules
   };
 }
 
-function dropsOf(scope: string, part: Part, gates: FeatureGates): Drop<JsonObject>[] {
+function taggedPaths(scope: string, more: TaggedFields): TaggedFields[string] {
+  const paths = { ...ownField<TaggedFields[string]>(TAGGED_FIELDS, scope) };
+  for (const [gate, added] of Object.entries(ownField(more, scope) ?? {})) {
+    paths[gate] = [...(paths[gate] ?? []), ...added];
+  }
+  return paths;
+}
+
+function dropsOf(scope: string, part: Part, gates: FeatureGates, more: TaggedFields): Drop<JsonObject>[] {
   const isOff = ([gate]: [string, unknown]) => !gates.isEnabled(gate as FeatureGateName);
   const untagged = UNTAGGED_FIELDS[scope]?.[part] ?? {};
-  const tagged = Object.entries(ownField(TAGGED, scope) ?? {})
+  const tagged = Object.entries(taggedPaths(scope, more))
     .filter((entry) => isOff(entry) && !Object.hasOwn(untagged, entry[0]))
     .map(([, paths]) => {
       const own = paths.filter((path) => path.startsWith("status.") === (part === "status"));
@@ -60,10 +69,10 @@ function dropsOf(scope: string, part: Part, gates: FeatureGates): Drop<JsonObjec
   ];
 }
 
-function podSpecDropsOf(scope: string, gates: FeatureGates): Drop<JsonObject>[] {
+function podSpecDropsOf(scope: string, gates: FeatureGates, more: TaggedFields): Drop<JsonObject>[] {
   const names = ownField<string>(POD_SPEC_PATHS, scope)?.split(".");
   if (names === undefined) return [];
-  const drops = dropsOf("PodSpec", "object", gates);
+  const drops = dropsOf("PodSpec", "object", gates, more);
   const toTemplate = names.slice(0, -1);
   const templateOf = (object: JsonObject | undefined) =>
     toTemplate.reduce((owner, name) => owner?.[name] as JsonObject | undefined, object) as

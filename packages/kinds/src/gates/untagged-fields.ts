@@ -5,8 +5,10 @@
 import { lookupTable } from "@quorate/base";
 import type { FeatureGateName } from "@quorate/base/feature-gates";
 import type { Deployment, ReplicaSet } from "@quorate/schema/api/apps/v1";
+import type { Job } from "@quorate/schema/api/batch/v1";
 import type { Lease } from "@quorate/schema/api/coordination/v1";
 import type { Container, PersistentVolumeClaim, Pod, PodSpec, PodStatus } from "@quorate/schema/api/core/v1";
+import type { EndpointSlice } from "@quorate/schema/api/discovery/v1";
 import type { Workload, WorkloadSpec } from "@quorate/schema/api/scheduling/v1beta1";
 
 /** Removes the fields of a disabled gate from `next`, unless `current` uses them. */
@@ -18,7 +20,10 @@ export interface DropRules<T> {
   readonly status?: Readonly<Partial<Record<FeatureGateName, Drop<T>>>>;
 }
 
-type AnyContainer = Pick<Container, "lifecycle" | "restartPolicy" | "restartPolicyRules">;
+type AnyContainer = Pick<
+  Container,
+  "lifecycle" | "restartPolicy" | "restartPolicyRules" | "securityContext" | "volumeMounts"
+>;
 
 function containersOf(spec: PodSpec | undefined): readonly AnyContainer[] {
   const { containers, initContainers, ephemeralContainers } = spec ?? {};
@@ -54,6 +59,24 @@ function dropRestartRules(next: PodSpec, current: PodSpec | undefined): void {
     if (!sidecars.has(container)) delete container.restartPolicy;
     delete container.restartPolicyRules;
   }
+}
+
+function dropImageVolumes(next: PodSpec, current: PodSpec | undefined): void {
+  const names = new Set(next.volumes?.flatMap(({ name, image }) => (image ? name : [])));
+  if (names.size === 0 || current?.volumes?.some(({ image }) => image)) return;
+  next.volumes = next.volumes!.filter(({ image }) => !image);
+  if (next.volumes.length === 0) delete next.volumes;
+  for (const container of containersOf(next)) {
+    container.volumeMounts = container.volumeMounts?.filter(({ name }) => !names.has(name));
+    if (!container.volumeMounts?.length) delete container.volumeMounts;
+  }
+}
+
+function resetProcMounts(next: PodSpec, current: PodSpec | undefined): void {
+  const isUnmasked = (one: AnyContainer) => (one.securityContext?.procMount ?? "Default") !== "Default";
+  if (containersOf(current).some(isUnmasked)) return;
+  for (const container of containersOf(next).filter(isUnmasked))
+    container.securityContext!.procMount = "Default";
 }
 
 function mountsOf(status: PodStatus | undefined) {
@@ -110,6 +133,11 @@ export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = looku
     object: {
       ContainerStopSignals: dropStopSignals,
       ContainerRestartRules: dropRestartRules,
+      ImageVolume: dropImageVolumes,
+      ProcMountType: resetProcMounts,
+      UserNamespacesSupport(next, current) {
+        if (current?.hostUsers === undefined) delete next.hostUsers;
+      },
       MatchLabelKeysInPodTopologySpread(next, current) {
         if (current?.topologySpreadConstraints?.some((one) => one.matchLabelKeys)) return;
         for (const constraint of next.topologySpreadConstraints ?? []) delete constraint.matchLabelKeys;
@@ -121,6 +149,13 @@ export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = looku
   }),
   Pod: rules<Pod>({
     status: {
+      // Its tag is wrong in the releases that have this gate: it drops nothing.
+      InPlacePodVerticalScalingAllocatedStatus() {},
+      PodObservedGenerationTracking({ status }, current) {
+        const holders = (of: PodStatus | undefined) => (of ? [of, ...(of.conditions ?? [])] : []);
+        if (holders(current?.status).some((one) => one.observedGeneration)) return;
+        for (const holder of holders(status)) delete holder.observedGeneration;
+      },
       ImageVolumeWithDigest(next, current) {
         const mounts = mountsOf(next.status).filter((mount) => mount.volumeStatus);
         if (mounts.length === 0 || mountsOf(current?.status).some((mount) => mount.volumeStatus)) return;
@@ -141,6 +176,21 @@ export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = looku
   }),
   "ReplicaSet.apps": rules<ReplicaSet>({
     status: { DeploymentReplicaSetTerminatingReplicas: dropTerminatingReplicas },
+  }),
+  "EndpointSlice.discovery.k8s.io": rules<EndpointSlice>({
+    object: {
+      PreferSameTrafficDistribution({ endpoints }, current) {
+        if (current?.endpoints?.some(({ hints }) => hints?.forNodes)) return;
+        for (const { hints } of endpoints ?? []) delete hints?.forNodes;
+      },
+    },
+  }),
+  "Job.batch": rules<Job>({
+    object: {
+      JobManagedBy({ spec }, current) {
+        if (current === undefined) delete spec?.managedBy;
+      },
+    },
   }),
   "Lease.coordination.k8s.io": rules<Lease>({
     object: {

@@ -64,6 +64,10 @@ export const networkingGroup: ApiGroup = {
       validateUpdate: validateIngressClassUpdate,
       columns: "Name/name Controller Parameters Age",
       cells: ingressClassCells,
+      printedBefore: {
+        change: "DetailedCells",
+        cells: (object, nowMs) => ingressClassCells(object, nowMs).with(0, object.metadata.name),
+      },
     }),
     NetworkPolicy: defineKind<NetworkPolicy>({
       generationOf: ["spec"],

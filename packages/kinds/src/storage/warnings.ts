@@ -5,7 +5,8 @@ import { nodeLabelMessage, nodeLabelSelectorWarnings } from "../core/node/deprec
 import type { Warnings } from "../generic/warnings.ts";
 
 /** Warns of new token requests whose tokens would be passed in volume attributes. */
-export const csiDriverWarnings: Warnings<CSIDriver> = ({ spec }, current) => {
+export const csiDriverWarnings: Warnings<CSIDriver> = ({ spec }, current, { gates }) => {
+  if (!gates.hasChange("TokenInSecretsWarning")) return [];
   if (!spec.tokenRequests?.length || spec.serviceAccountTokenInSecrets !== undefined) return [];
   if (semanticEqual(spec.tokenRequests, current?.spec.tokenRequests)) return [];
   return [

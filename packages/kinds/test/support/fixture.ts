@@ -1,4 +1,4 @@
-/** Reads the fixtures that kube-apiserver's own code wrote (scripts/generate-kinds.mjs). */
+/** Reads the fixtures that kube-apiserver's own code wrote (scripts/generate-release.ts). */
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 

@@ -10,8 +10,8 @@ import type { KindStrategy, StrategyContext, SubresourceName } from "./kind-stra
 export interface KindRules<T = KubernetesObject> {
   /** The default is an RFC 1123 subdomain. */
   readonly checkName?: NameCheck;
-  /** Instead of `checkName`, if the valid names depend on the rest of the object. */
-  checkNameOf?(object: T): NameCheck;
+  /** Instead of `checkName`, if the valid names depend on the rest of the object, or on a gate. */
+  checkNameOf?(object: T, context: StrategyContext): NameCheck;
   /** An update checks generateName as a create does; otherwise it only has to fit a URL path. */
   readonly checksNameOnUpdate?: boolean;
   /** Top-level fields whose change increments metadata.generation, `*` for all; absent: no generation. */

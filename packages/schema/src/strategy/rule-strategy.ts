@@ -131,7 +131,7 @@ export class RuleStrategy implements KindStrategy {
 
   validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
     const { validate } = this.#rules;
-    const errors = this.#validateMetadata(object, this.#nameCheckOf(object));
+    const errors = this.#validateMetadata(object, this.#nameCheckOf(object, context));
     return validate ? errors.concat(collectErrors(() => validate(object, context))) : errors;
   }
 
@@ -142,14 +142,14 @@ export class RuleStrategy implements KindStrategy {
       context.subresource === "";
     const errors = dedupe([
       ...this.#validateMetadata(next, pathSegmentName),
-      ...(checksName ? this.#validateMetadata(next, this.#nameCheckOf(next)) : []),
+      ...(checksName ? this.#validateMetadata(next, this.#nameCheckOf(next, context)) : []),
       ...validateMetadataUpdate(next.metadata, current.metadata),
     ]);
     return errors.concat(collectErrors(() => this.#validateByKind(next, current, context)));
   }
 
-  #nameCheckOf(object: KubernetesObject): NameCheck {
-    return this.#rules.checkNameOf?.(object) ?? this.#rules.checkName ?? subdomainName;
+  #nameCheckOf(object: KubernetesObject, context: StrategyContext): NameCheck {
+    return this.#rules.checkNameOf?.(object, context) ?? this.#rules.checkName ?? subdomainName;
   }
 
   #validateMetadata({ metadata }: KubernetesObject, checkName: NameCheck): FieldError[] {

@@ -3,6 +3,7 @@
  * references, finalizers, managed fields; on update also the immutable fields.
  */
 import {
+  checkDns1035Label,
   checkDns1123Label,
   checkDns1123Subdomain,
   checkLabelValue,
@@ -28,6 +29,9 @@ export const subdomainName: NameCheck = (name, isPrefix) =>
   checkDns1123Subdomain(isPrefix ? maskTrailingDash(name) : name);
 export const labelName: NameCheck = (name, isPrefix) =>
   checkDns1123Label(isPrefix ? maskTrailingDash(name) : name);
+/** An RFC 1035 label, which starts with a letter. */
+export const rfc1035LabelName: NameCheck = (name, isPrefix) =>
+  checkDns1035Label(isPrefix ? maskTrailingDash(name) : name);
 export const pathSegmentName: NameCheck = (name, isPrefix) => checkPathSegment(isPrefix ? `${name}x` : name);
 export const anyName: NameCheck = () => [];
 

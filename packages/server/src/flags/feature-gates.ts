@@ -6,7 +6,6 @@
  */
 import { CodedError, escapeControlCharacters, parseBool } from "@quorate/base";
 import {
-  dependenciesOf,
   FEATURE_GATE_NAMES,
   type FeatureGateName,
   type FeatureGateSettings,
@@ -111,7 +110,7 @@ function disableUnmetDependents(overrides: Overrides, defaults: FeatureGates, wa
   for (let isChanged = true; isChanged; ) {
     isChanged = false;
     for (const name of FEATURE_GATE_NAMES.filter(isOn)) {
-      const unmet = dependenciesOf(name).filter((needed) => !isOn(needed));
+      const unmet = defaults.dependenciesOf(name).filter((needed) => !isOn(needed));
       if (unmet.length === 0) continue;
       warn(`${name} is disabled, because it depends on ${unmet.join(" and ")}: enable both or neither`);
       overrides[name] = false;

@@ -4,7 +4,7 @@
  */
 import { type FeatureGateSettings, FeatureGates } from "@quorate/base/feature-gates";
 import { builtinSchema, isConvertible } from "@quorate/kinds";
-import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
+import { loadReleaseDifferences, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
 
 /** By `api/all`, `api/ga`, `api/beta`, `api/alpha`, `<group>/<version>[/<resource>]`. */
 export type RuntimeConfig = Readonly<Record<string, boolean>>;
@@ -31,7 +31,11 @@ const MATCHERS: readonly (readonly [string, RegExp])[] = [
 
 /** Every kind that there is, whether it is served by default or not. */
 export async function wholeSchema(gates: FeatureGates): Promise<SchemaRegistry> {
-  return builtinSchema({ gates, isEnabled: () => true });
+  return builtinSchema({
+    gates,
+    differences: await loadReleaseDifferences(gates.version.release),
+    isEnabled: () => true,
+  });
 }
 
 /** Whether the configuration enables a resource. */
@@ -89,6 +93,7 @@ export async function servedSchema(api: ServedApi): Promise<SchemaRegistry> {
   }
   return builtinSchema({
     gates,
+    differences: whole.differences,
     isEnabled: (group, version, byDefault) => byDefault || versions.has(`${group}/${version}`),
     isHidden: ({ group, version, resource }) => !wanted.has(`${group}/${version}/${resource}`),
   });

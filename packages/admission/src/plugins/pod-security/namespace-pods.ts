@@ -21,13 +21,15 @@ export class NamespacePods {
   /** Exempt runtime classes. */
   readonly #exemptClasses: readonly string[];
   /** Monotonic milliseconds. */
+  readonly #newest: number;
   readonly #now: () => number;
   readonly #controllers = new Set<string>();
   /** Pods by what is wrong with them. */
   readonly #found = new Map<string, string[]>();
   #checked = 0;
 
-  constructor(enforced: LevelVersion, exemptClasses: readonly string[], now: () => number) {
+  constructor(enforced: LevelVersion, exemptClasses: readonly string[], now: () => number, newest: number) {
+    this.#newest = newest;
     this.#enforced = enforced;
     this.#exemptClasses = exemptClasses;
     this.#now = now;
@@ -63,7 +65,7 @@ export class NamespacePods {
   #check(pod: KubernetesObject): void {
     this.#checked++;
     const view = new PodUnderCheck(stringMapIn(pod.metadata, "annotations"), objectIn(pod, "spec"));
-    const reasons = violationsOf(this.#enforced, view).map(({ reason }) => reason);
+    const reasons = violationsOf(this.#enforced, view, this.#newest).map(({ reason }) => reason);
     if (reasons.length === 0) return;
     const text = reasons.join(", ");
     const names = this.#found.get(text);

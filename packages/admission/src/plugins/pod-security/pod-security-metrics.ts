@@ -1,5 +1,4 @@
 /** PodSecurity metrics, under kube-apiserver's names. */
-import { KUBERNETES } from "@quorate/base/kubernetes-version";
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 import type { AdmissionRequest } from "../../admission.ts";
 import { type LevelVersion, levelText, type SecurityMode } from "./security-policy.ts";
@@ -11,6 +10,12 @@ export class PodSecurityMetrics {
   #evaluations: Counters | undefined;
   #exemptions: Counters | undefined;
   #errors: Counters | undefined;
+  readonly #newest: number;
+
+  /** `newest`: the minor version that is served. */
+  constructor(newest: number) {
+    this.#newest = newest;
+  }
 
   measure(meter: Meter): void {
     this.#evaluations = meter.counter(
@@ -37,7 +42,7 @@ export class PodSecurityMetrics {
   ): void {
     if (this.#evaluations === undefined) return;
     const [level = "", version = ""] = levelText(requested).split(":");
-    const isFuture = Number.isFinite(requested.minor) && requested.minor > KUBERNETES.minor;
+    const isFuture = Number.isFinite(requested.minor) && requested.minor > this.#newest;
     this.#evaluations.child({
       decision: isAllowed ? "allow" : "deny",
       policy_level: level,

@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from "@quorate/base";
+import { KUBERNETES } from "@quorate/base/kubernetes-version";
 import type { Meter } from "@quorate/metrics";
 import {
   internalError,
@@ -51,13 +52,18 @@ export class PodSecurity implements AdmissionPlugin {
   readonly #objects: ObjectLookup;
   readonly #clock: Clock;
   readonly #configuration: PodSecurityConfiguration;
-  readonly #metrics = new PodSecurityMetrics();
+  readonly #metrics: PodSecurityMetrics;
+  /** The minor version of the newest checks: what `latest` means. */
+  readonly #newest: number;
 
   constructor(
     objects: ObjectLookup,
     clock: Clock,
     configuration: PodSecurityConfiguration = DEFAULT_POD_SECURITY,
+    newest: number = KUBERNETES.minor,
   ) {
+    this.#newest = newest;
+    this.#metrics = new PodSecurityMetrics(newest);
     this.#objects = objects;
     this.#clock = clock;
     this.#configuration = configuration;
@@ -105,7 +111,7 @@ export class PodSecurity implements AdmissionPlugin {
     }
     if (operation === "CREATE") return;
     const { runtimeClasses } = this.#configuration.exemptions;
-    const pods = new NamespacePods(policy.enforce, runtimeClasses, () => this.#clock.now());
+    const pods = new NamespacePods(policy.enforce, runtimeClasses, () => this.#clock.now(), this.#newest);
     const stored = await this.#objects.listStored("", "pods", request.name);
     for (const text of await pods.warnings(request.name, stored)) request.warn(text);
   }
@@ -164,18 +170,18 @@ export class PodSecurity implements AdmissionPlugin {
       const text = errors.length > 1 ? `[${faults}]` : faults;
       request.annotate?.(`${ANNOTATION}error`, `Failed to parse policy: ${text}`);
     }
-    const audited = faultsOf(policy.audit, pod);
+    const audited = faultsOf(policy.audit, pod, this.#newest);
     if (audited !== "") {
       this.#metrics.evaluated(request, "audit", policy.audit, false);
       request.annotate?.(`${ANNOTATION}audit-violations`, `would violate ${audited}`);
     }
     if (isEnforced) {
       request.annotate?.(`${ANNOTATION}enforce-policy`, levelText(policy.enforce));
-      const violated = faultsOf(policy.enforce, pod);
+      const violated = faultsOf(policy.enforce, pod, this.#newest);
       this.#metrics.evaluated(request, "enforce", policy.enforce, violated === "");
       if (violated !== "") throw deny(request, `violates ${violated}`);
     }
-    const warned = faultsOf(policy.warn, pod);
+    const warned = faultsOf(policy.warn, pod, this.#newest);
     if (warned === "") return;
     this.#metrics.evaluated(request, "warn", policy.warn, false);
     request.warn(`would violate ${warned}`);
@@ -199,8 +205,8 @@ export class PodSecurity implements AdmissionPlugin {
 }
 
 /** `PodSecurity "baseline:latest": privileged (…), …`; "" for a pod that meets the level. */
-function faultsOf(requested: LevelVersion, pod: PodUnderCheck): string {
-  const violations = violationsOf(requested, pod);
+function faultsOf(requested: LevelVersion, pod: PodUnderCheck, newest: number): string {
+  const violations = violationsOf(requested, pod, newest);
   if (violations.length === 0) return "";
   const texts = violations.map(({ reason, detail }) => (detail === "" ? reason : `${reason} (${detail})`));
   return `PodSecurity "${levelText(requested)}": ${texts.join(", ")}`;

@@ -114,8 +114,14 @@ const RESTRICTED: readonly StandardCheck[] = [
   },
 ];
 
-/** All of a pod's violations of a level, in a fixed order; none for `privileged`. */
-export function violationsOf({ level, minor }: LevelVersion, pod: PodUnderCheck): Violation[] {
+/** All of a pod's violations of a level, in a fixed order; none for `privileged`. `newest` caps the version. */
+export function violationsOf(
+  requested: LevelVersion,
+  pod: PodUnderCheck,
+  newest = requested.minor,
+): Violation[] {
+  const { level } = requested;
+  const minor = Math.min(requested.minor, newest);
   if (level === "privileged") return [];
   const strict = level === "restricted" ? RESTRICTED.filter(({ since }) => since[0]![0] <= minor) : [];
   const replaced = strict.map(({ instead }) => instead);

@@ -45,7 +45,7 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
   if (name !== binding.metadata.name) {
     throw badRequest("name in URL does not match name in Binding object");
   }
-  requireTarget(binding);
+  requireTarget(binding, api.schema.gates.hasChange("BindingTargetValidated"));
   await api.admission.validate(admissionRequest(request, write, binding, undefined));
   const context = request.writeContext("binding", options.dryRun);
   await api.stores
@@ -61,7 +61,7 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
 }
 
 /** Compat: kube-apiserver reports an invalid target as an unclassified 500. */
-function requireTarget(binding: KubernetesObject): void {
+function requireTarget(binding: KubernetesObject, checksName: boolean): void {
   const target = objectIn(binding, "target");
   const kind = stringIn(target, "kind");
   const errors: FieldError[] = [];
@@ -69,7 +69,7 @@ function requireTarget(binding: KubernetesObject): void {
   const isNode = kind === "" || kind === "Node";
   if (!isNode) errors.push(notSupported("target.kind", kind, ["Node", "<empty>"]));
   if (name === "") errors.push(required("target.name", ""));
-  else if (isNode)
+  else if (isNode && checksName)
     errors.push(...checkDns1123Subdomain(name).map((why) => invalid("target.name", name, why)));
   if (errors.length === 0) return;
   const texts = errors.map(textOf);

@@ -61,7 +61,10 @@ export class SpecExpressions {
     spec: PolicySpec,
     current: PolicySpec | undefined,
     errors: FieldErrors,
-    alwaysHasVariables = false,
+    {
+      minCompatibility,
+      alwaysHasVariables = false,
+    }: { minCompatibility: number; alwaysHasVariables?: boolean },
   ) {
     this.#errors = errors;
     this.#stored = storedExpressions(current);
@@ -81,6 +84,7 @@ export class SpecExpressions {
     const options = {
       hasParams: spec.paramKind !== undefined,
       hasAuthorizer: true,
+      minCompatibility,
       ...((alwaysHasVariables || given.length > 0) && { variables: places }),
     };
     this.#fresh = new PolicyExpressions(options);

@@ -112,6 +112,8 @@ export function validateMatchResources(resources: MatchResources, field: string,
 /** What match conditions may use, and which of them were there before. */
 export interface ConditionOptions {
   readonly hasParams?: boolean;
+  /** The minor version whose CEL libraries new expressions may use. */
+  readonly minCompatibility: number;
   /** Expressions that were accepted before, perhaps by a newer server. */
   readonly stored?: ReadonlySet<string>;
 }
@@ -121,11 +123,11 @@ export function validateMatchConditions(
   conditions: readonly MatchCondition[] | undefined,
   at: string,
   errors: FieldErrors,
-  { hasParams = false, stored = new Set() }: ConditionOptions = {},
+  { hasParams = false, stored = new Set(), minCompatibility }: ConditionOptions,
 ): void {
   if (!conditions?.length) return;
   if (conditions.length > CONDITIONS_MAX) errors.tooMany(at, conditions.length, CONDITIONS_MAX);
-  const options = { hasParams, hasAuthorizer: true };
+  const options = { hasParams, hasAuthorizer: true, minCompatibility };
   const fresh = new PolicyExpressions(options);
   const newest = new PolicyExpressions({ ...options, isStored: true });
   const names = new Set<string>();

@@ -37,8 +37,9 @@ export function validateValidatingPolicy(
   const errors = new FieldErrors();
   const { spec, metadata } = policy;
   validateConstraints(spec, errors);
-  validateChangedConditions(spec, current?.spec, errors);
-  const expressions = new SpecExpressions(spec, current?.spec, errors);
+  const { minCompatibility } = context.gates.version;
+  validateChangedConditions(spec, current?.spec, errors, minCompatibility);
+  const expressions = new SpecExpressions(spec, current?.spec, errors, { minCompatibility });
   const { validations = [], auditAnnotations: annotations = [] } = spec;
   if (validations.length === 0 && annotations.length === 0) {
     const detail = "validations or auditAnnotations must contain at least one item";
@@ -76,8 +77,12 @@ export function validateMutatingPolicy(
   const { spec } = policy;
   validateConstraints(spec, errors);
   validateMutatingOperations(spec.matchConstraints, "spec.matchConstraints", errors);
-  validateChangedConditions(spec, current?.spec, errors);
-  const expressions = new SpecExpressions(spec, current?.spec, errors, true);
+  const { minCompatibility } = context.gates.version;
+  validateChangedConditions(spec, current?.spec, errors, minCompatibility);
+  const expressions = new SpecExpressions(spec, current?.spec, errors, {
+    minCompatibility,
+    alwaysHasVariables: true,
+  });
   if (!spec.mutations?.length) errors.required("spec.mutations", "mutations must contain at least one item");
   spec.mutations?.forEach((mutation, index) => {
     validateMutation(mutation, `spec.mutations[${index}]`, expressions, errors);
@@ -101,6 +106,7 @@ function validateChangedConditions(
   { paramKind, matchConditions }: PolicySpec,
   old: PolicySpec | undefined,
   errors: FieldErrors,
+  minCompatibility: number,
 ): void {
   if (old && semanticEqual(paramKind, old.paramKind) && semanticEqual(matchConditions, old.matchConditions))
     return;
@@ -108,6 +114,7 @@ function validateChangedConditions(
   validateMatchConditions(matchConditions, "spec.matchConditions", errors, {
     hasParams: paramKind !== undefined,
     stored,
+    minCompatibility,
   });
 }
 

@@ -29,6 +29,8 @@ interface Ratchet {
   readonly allowsAnySelectorValue: boolean;
   readonly expressions: ReadonlySet<string>;
   readonly hasSameConditions: boolean;
+  /** The minor version whose CEL libraries other expressions may use. */
+  readonly minCompatibility: number;
 }
 
 /** Validates both kinds; only mutating webhooks have a reinvocation policy. */
@@ -39,7 +41,7 @@ export function validateWebhooks(
 ): FieldError[] {
   const errors = new FieldErrors();
   const { webhooks = [] } = configuration;
-  const ratchet = ratchetOf(current?.webhooks ?? [], webhooks);
+  const ratchet = ratchetOf(current?.webhooks ?? [], webhooks, context.gates.version.minCompatibility);
   const names = new Set<string>();
   webhooks.forEach((hook, index) => {
     const at = `webhooks[${index}]`;
@@ -52,9 +54,14 @@ export function validateWebhooks(
   return errors.list;
 }
 
-function ratchetOf(old: readonly MutatingWebhook[], next: readonly MutatingWebhook[]): Ratchet {
+function ratchetOf(
+  old: readonly MutatingWebhook[],
+  next: readonly MutatingWebhook[],
+  minCompatibility: number,
+): Ratchet {
   const isUnknown = (version: string) => version !== "v1" && version !== "v1beta1";
   return {
+    minCompatibility,
     allowsUnknownVersions: old.some(
       ({ admissionReviewVersions: versions }) => versions?.length && versions.every(isUnknown),
     ),
@@ -93,6 +100,7 @@ function validateWebhook(hook: MutatingWebhook, field: string, ratchet: Ratchet,
   if (!ratchet.hasSameConditions) {
     validateMatchConditions(hook.matchConditions, `${field}.matchConditions`, errors, {
       stored: ratchet.expressions,
+      minCompatibility: ratchet.minCompatibility,
     });
   }
   const options = { isLenient: ratchet.allowsUnknownVersions, isNamed: true };

@@ -1,5 +1,5 @@
 /** Validation of StatefulSets. */
-import { checkDns1123Label, type FieldError } from "@quorate/object";
+import { checkDns1123Label, type FieldError, semanticEqual } from "@quorate/object";
 import { collectErrors, FieldErrors, type StrategyContext } from "@quorate/schema";
 import type {
   StatefulSet,
@@ -20,6 +20,9 @@ import {
 import { isZeroAmount, validateRequiredSelector } from "./rollout.ts";
 
 const IMMUTABLE_FIELDS = ["selector", "volumeClaimTemplates", "serviceName", "podManagementPolicy"] as const;
+const ONLY_MUTABLE_FIELDS =
+  "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', " +
+  "'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
 /** The fields that identify the pods are immutable; claim templates and serviceName are checked on create. */
 export const validateStatefulSet: WriteValidator<StatefulSet> = ({ spec }, current, context) => {
@@ -49,7 +52,11 @@ export const validateStatefulSet: WriteValidator<StatefulSet> = ({ spec }, curre
     validateTemplate(spec, old, context, errors);
   } else errors.invalid("spec.selector", spec.selector, "");
   validateAlwaysRestarts(spec.template, "StatefulSet", errors);
-  if (old) for (const key of IMMUTABLE_FIELDS) errors.immutable(spec[key], old[key], `spec.${key}`);
+  if (old && context.gates.hasChange("StatefulSetImmutableErrors")) {
+    for (const key of IMMUTABLE_FIELDS) errors.immutable(spec[key], old[key], `spec.${key}`);
+  } else if (old && IMMUTABLE_FIELDS.some((key) => !semanticEqual(spec[key], old[key]))) {
+    errors.forbidden("spec", ONLY_MUTABLE_FIELDS);
+  }
   return errors.list;
 };
 

@@ -20,6 +20,10 @@ export const nodeCells: CellPrinter<Node> = (node, nowMs) => {
   ];
 };
 
+/** The cells of earlier releases, whose Kernel-Version is that alone. */
+export const nodeCellsWithoutArchitecture: CellPrinter<Node> = (node, nowMs) =>
+  nodeCells(node, nowMs).with(-2, node.status?.nodeInfo?.kernelVersion || "<unknown>");
+
 function nodeStatus({ spec, status }: Node): string {
   const ready = status?.conditions?.findLast(({ type }) => type === "Ready");
   const state = ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown";

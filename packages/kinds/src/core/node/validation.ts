@@ -29,15 +29,15 @@ export function validateNodeUpdate(next: Node, current: Node, context: Gated): F
   const errors = new FieldErrors();
   validateEveryWrite(next, errors);
   validateOwnWrite(next, context, errors);
-  validateChange(next, current, errors);
+  validateChange(next, current, context, errors);
   return errors.list;
 }
 
 /** A write of the status. */
-export function validateNodeStatus(next: Node, current: Node): FieldError[] {
+export function validateNodeStatus(next: Node, current: Node, context: Gated): FieldError[] {
   const errors = new FieldErrors();
   validateEveryWrite(next, errors);
-  validateChange(next, current, errors);
+  validateChange(next, current, context, errors);
   return errors.list;
 }
 
@@ -102,7 +102,12 @@ function validateDeclaredFeatures(features: readonly string[], errors: FieldErro
   });
 }
 
-function validateChange({ spec = {}, status }: Node, current: Node, errors: FieldErrors): void {
+function validateChange(
+  { spec = {}, status }: Node,
+  current: Node,
+  { gates }: Gated,
+  errors: FieldErrors,
+): void {
   const seen = new Set<string>();
   status?.addresses?.forEach(({ type, address }, index) => {
     const identity = objectJson([type, address]);
@@ -113,7 +118,10 @@ function validateChange({ spec = {}, status }: Node, current: Node, errors: Fiel
   if (old.podCIDRs?.length && !semanticEqual(spec.podCIDRs, old.podCIDRs)) {
     errors.forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid');
   }
-  if (old.providerID && spec.providerID !== old.providerID) {
+  const changesProvider = old.providerID && spec.providerID !== old.providerID;
+  if (changesProvider && !gates.hasChange("ProviderIDImmutableError")) {
+    errors.forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid');
+  } else if (changesProvider) {
     errors.invalid(
       "spec.providerID",
       null,

@@ -81,9 +81,10 @@ function container(object: Container): void {
   fillZero(object, "terminationMessagePolicy", "File");
 }
 
-function volume(object: Volume): void {
+function volume(object: Volume, { gates }: DefaultsContext): void {
   if (!Object.values(object).some((value) => typeof value === "object")) object.emptyDir = {};
-  if (object.image) object.image.pullPolicy ||= pullPolicyOf(object.image.reference);
+  if (object.image && gates.isEnabled("ImageVolume"))
+    object.image.pullPolicy ||= pullPolicyOf(object.image.reference);
 }
 
 function probe(object: Probe): void {

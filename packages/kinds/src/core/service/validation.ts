@@ -72,7 +72,7 @@ function validateSpec(service: Service, old: Service | undefined, context: Gated
   validatePortNumbers(spec, errors);
   validateSourceRanges(service, old, context, errors);
   validateLoadBalancer(spec, errors);
-  validateTraffic(spec, errors);
+  validateTraffic(spec, context, errors);
 }
 
 function validateExternalName(spec: ServiceSpec, errors: FieldErrors): void {
@@ -167,7 +167,7 @@ function validateLoadBalancer(spec: ServiceSpec, errors: FieldErrors): void {
   }
 }
 
-function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
+function validateTraffic(spec: ServiceSpec, { gates }: Gated, errors: FieldErrors): void {
   const { externalTrafficPolicy: policy, healthCheckNodePort: port } = spec;
   if (isExternallyAccessible(spec)) errors.oneOf(spec, "externalTrafficPolicy", "spec", TRAFFIC);
   else if (policy) {
@@ -183,7 +183,8 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
     errors.invalid("spec.healthCheckNodePort", port, text);
   }
   errors.oneOf(spec, "internalTrafficPolicy", "spec", TRAFFIC, POINTER);
-  errors.oneOf(spec, "trafficDistribution", "spec", DISTRIBUTIONS, POINTER);
+  const distributions = gates.isEnabled("PreferSameTrafficDistribution") ? DISTRIBUTIONS : ["PreferClose"];
+  errors.oneOf(spec, "trafficDistribution", "spec", distributions, POINTER);
 }
 
 /** What Services and Ingresses have in common: the addresses of their load balancer. */

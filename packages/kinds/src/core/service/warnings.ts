@@ -1,5 +1,6 @@
 /** Warnings of Services and Endpoints. */
 import { cidrWarnings, ipWarnings } from "@quorate/object";
+import type { StrategyContext } from "@quorate/schema";
 import type { Endpoints, Service } from "@quorate/schema/api/core/v1";
 import { listWarnings } from "../../generic/warnings.ts";
 import { type LoadBalanced, TOPOLOGY_HINTS, TOPOLOGY_MODE } from "./validation.ts";
@@ -19,7 +20,11 @@ export function endpointsWarnings({ metadata, subsets = [] }: Endpoints): string
 }
 
 /** Warns of deprecated fields, fields that the Service's type ignores, and ambiguous IPs. */
-export function serviceWarnings({ metadata, spec }: Service): string[] {
+export function serviceWarnings(
+  { metadata, spec }: Service,
+  _current: Service | undefined,
+  { gates }: StrategyContext,
+): string[] {
   const { externalIPs = [], clusterIPs = [], loadBalancerSourceRanges = [], loadBalancerIP = "" } = spec;
   const found: string[] = [];
   if (metadata.annotations?.[TOPOLOGY_HINTS] !== undefined) {
@@ -35,7 +40,7 @@ export function serviceWarnings({ metadata, spec }: Service): string[] {
     if (spec.sessionAffinity !== "None") found.push("spec.SessionAffinity is ignored for headless services");
   }
   found.push(...listWarnings(externalIPs, "spec.externalIPs", ipWarnings));
-  if (hasExternalIps && !isHeadless && !isExternal) {
+  if (hasExternalIps && !isHeadless && !isExternal && gates.hasChange("ExternalIPsWarning")) {
     found.push("spec.externalIPs is deprecated and may no longer be implemented in some clusters");
   }
   found.push(...ipWarnings("spec.loadBalancerIP", loadBalancerIP));
@@ -45,7 +50,7 @@ export function serviceWarnings({ metadata, spec }: Service): string[] {
   if (!isExternal && spec.externalName) {
     found.push('spec.externalName is ignored when spec.type is not "ExternalName"');
   }
-  if (spec.trafficDistribution === "PreferClose") {
+  if (spec.trafficDistribution === "PreferClose" && gates.hasChange("PreferCloseWarning")) {
     found.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
   }
   return found;

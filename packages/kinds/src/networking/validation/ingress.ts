@@ -1,5 +1,6 @@
 /** Validation of Ingresses and IngressClasses. */
 import {
+  checkDns1035Label,
   checkDns1123Label,
   checkDns1123Subdomain,
   checkPathSegment,
@@ -8,7 +9,7 @@ import {
   type FieldError,
   parseIp,
 } from "@quorate/object";
-import { collectErrors, FieldErrors } from "@quorate/schema";
+import { collectErrors, FieldErrors, type StrategyContext } from "@quorate/schema";
 import type {
   HTTPIngressPath,
   Ingress,
@@ -30,8 +31,8 @@ const URL_PATH = String.raw`[A-Za-z0-9/\-._~%!$&'()*+,;=:]+`;
 const URL_PATH_PATTERN = new RegExp(`^${URL_PATH}$`);
 
 /** A new Ingress; only then must its class annotation agree with the field. */
-export function validateIngress({ metadata, spec }: Ingress): FieldError[] {
-  const errors = specErrors(spec, {});
+export function validateIngress({ metadata, spec }: Ingress, context: StrategyContext): FieldError[] {
+  const errors = specErrors(spec, {}, context);
   const annotation = metadata.annotations?.[CLASS_ANNOTATION];
   if (annotation !== undefined && (spec.ingressClassName ?? annotation) !== annotation) {
     const text = "must match `ingressClassName` when both are specified";
@@ -41,13 +42,25 @@ export function validateIngress({ metadata, spec }: Ingress): FieldError[] {
 }
 
 /** An Ingress that was stored with an invalid secret name or wildcard rule may have more of them. */
-export function validateIngressUpdate({ spec }: Ingress, { spec: old }: Ingress): FieldError[] {
-  return specErrors(spec, old).list;
+export function validateIngressUpdate(
+  { spec }: Ingress,
+  { spec: old }: Ingress,
+  context: StrategyContext,
+): FieldError[] {
+  return specErrors(spec, old, context).list;
 }
 
-function specErrors(spec: IngressSpec, old: IngressSpec): FieldErrors {
+function specErrors(spec: IngressSpec, old: IngressSpec, { gates }: StrategyContext): FieldErrors {
   const errors = new FieldErrors();
-  if (spec.defaultBackend) validateBackend(spec.defaultBackend, "spec.defaultBackend", errors);
+  const oldBackends = [
+    old.defaultBackend,
+    ...(old.rules ?? []).flatMap(({ http }) => (http?.paths ?? []).map((one) => one.backend)),
+  ];
+  const isRelaxed =
+    gates.isEnabled("RelaxedServiceNameValidation") ||
+    oldBackends.some((one) => /^\d/.test(one?.service?.name ?? ""));
+  const checkName = isRelaxed ? checkDns1123Label : checkDns1035Label;
+  if (spec.defaultBackend) validateBackend(spec.defaultBackend, "spec.defaultBackend", errors, checkName);
   else if (!spec.rules?.length)
     errors.invalid("spec", null, "either `defaultBackend` or `rules` must be specified");
   const skipsWildcards = old.rules?.some(isInvalidWildcardRule);
@@ -56,7 +69,7 @@ function specErrors(spec: IngressSpec, old: IngressSpec): FieldErrors {
     const { host = "" } = rule;
     if (parseIp(host)) errors.invalid(`${at}.host`, host, "must be a DNS name, not an IP address");
     errors.optionalString(rule, "host", at, checkHost);
-    if (!skipsWildcards || !host.includes("*")) validatePaths(rule, at, errors);
+    if (!skipsWildcards || !host.includes("*")) validatePaths(rule, at, errors, checkName);
   });
   const skipsSecrets = old.tls?.some(
     ({ secretName }) => secretName && checkDns1123Subdomain(secretName).length > 0,
@@ -72,26 +85,32 @@ function specErrors(spec: IngressSpec, old: IngressSpec): FieldErrors {
   return errors;
 }
 
+type CheckName = (name: string) => string[];
+
 function checkHost(host: string): string[] {
   return host.includes("*") ? checkWildcardSubdomain(host) : checkDns1123Subdomain(host);
 }
 
-/** Compat: here a backend's name that starts with a digit counts as invalid too. */
+/** Compat: here a backend's name that starts with a digit is always invalid. */
 function isInvalidWildcardRule(rule: IngressRule): boolean {
   if (!rule.host?.includes("*")) return false;
-  if (rule.http?.paths?.some(({ backend }) => /^\d/.test(backend.service?.name ?? ""))) return true;
   const found = collectErrors(() => {
     const errors = new FieldErrors();
-    validatePaths(rule, "", errors);
+    validatePaths(rule, "", errors, checkDns1035Label);
     return errors.list;
   });
   return found.length > 0;
 }
 
-function validatePaths({ http }: IngressRule, field: string, errors: FieldErrors): void {
+function validatePaths(
+  { http }: IngressRule,
+  field: string,
+  errors: FieldErrors,
+  checkName: CheckName,
+): void {
   if (http && !http.paths?.length) errors.required(`${field}.http.paths`);
   http?.paths?.forEach((path, index) => {
-    validatePath(path, `${field}.http.paths[${index}]`, errors);
+    validatePath(path, `${field}.http.paths[${index}]`, errors, checkName);
   });
 }
 
@@ -99,6 +118,7 @@ function validatePath(
   { path = "", pathType, backend }: HTTPIngressPath,
   field: string,
   errors: FieldErrors,
+  checkName: CheckName,
 ): void {
   const reject = (text: string) => errors.invalid(`${field}.path`, path, text);
   if (typeof pathType !== "string") {
@@ -112,19 +132,29 @@ function validatePath(
   } else if (pathType === "ImplementationSpecific") {
     if (path !== "" && !path.startsWith("/")) reject("must be an absolute path");
   } else errors.notSupported(`${field}.pathType`, pathType, PATH_TYPES);
-  validateBackend(backend, `${field}.backend`, errors);
+  validateBackend(backend, `${field}.backend`, errors, checkName);
 }
 
-function validateBackend({ service, resource }: IngressBackend, field: string, errors: FieldErrors): void {
+function validateBackend(
+  { service, resource }: IngressBackend,
+  field: string,
+  errors: FieldErrors,
+  checkName: CheckName,
+): void {
   if (service && resource) errors.invalid(field, "", "cannot set both resource and service backends");
   else if (resource) validateReference(resource, `${field}.resource`, errors);
-  else if (service) validateServiceBackend(service, field, errors);
+  else if (service) validateServiceBackend(service, field, errors, checkName);
   else errors.invalid(field, "", "resource or service backend is required");
 }
 
-function validateServiceBackend(service: IngressServiceBackend, field: string, errors: FieldErrors): void {
+function validateServiceBackend(
+  service: IngressServiceBackend,
+  field: string,
+  errors: FieldErrors,
+  checkName: CheckName,
+): void {
   const { name, number } = service.port ?? {};
-  errors.requiredString(service, "name", `${field}.service`, checkDns1123Label);
+  errors.requiredString(service, "name", `${field}.service`, checkName);
   if (name && number) errors.invalid(field, "", "cannot set both port name & port number");
   else if (name) errors.string(`${field}.service.port.name`, name, checkPortName);
   else if (number) errors.portNumber(`${field}.service.port.number`, number);

@@ -110,6 +110,7 @@ export function validateExpression(
   const compiled = compileDeviceExpression(expression, use, {
     consumableCapacity: gates.isEnabled("DRAConsumableCapacity"),
     listAttributes: gates.isEnabled("DRAListTypeAttributes"),
+    minCompatibility: gates.version.minCompatibility,
   });
   if ("problem" in compiled) {
     if (compiled.cannotStart) errors.addAll([internalFieldError(field, compiled.problem)]);

@@ -1,6 +1,6 @@
 /** Validation of StorageClasses and VolumeAttributesClasses. */
-import { type FieldError, jsonEqual, objectJson } from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
+import { type FieldError, jsonEqual, objectJson, semanticEqual } from "@quorate/object";
+import { FieldErrors, type StrategyContext } from "@quorate/schema";
 import type { TopologySelectorTerm } from "@quorate/schema/api/core/v1";
 import type { StorageClass, VolumeAttributesClass } from "@quorate/schema/api/storage/v1";
 
@@ -67,10 +67,17 @@ function validateTopologies(topologies: readonly TopologySelectorTerm[], errors:
 }
 
 /** As on create; what decides how volumes are provisioned is immutable. */
-export function validateStorageClassUpdate(next: StorageClass, current: StorageClass): FieldError[] {
+export function validateStorageClassUpdate(
+  next: StorageClass,
+  current: StorageClass,
+  { gates }: StrategyContext,
+): FieldError[] {
   const errors = new FieldErrors();
   for (const key of ["parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"] as const) {
-    errors.immutable(next[key], current[key], key);
+    if (key === "volumeBindingMode" || gates.hasChange("StorageClassImmutableErrors")) {
+      errors.immutable(next[key], current[key], key);
+    } else if (!semanticEqual(next[key], current[key]))
+      errors.forbidden(key, `updates to ${key} are forbidden.`);
   }
   return [...validateStorageClass(next), ...errors.list];
 }

@@ -1,6 +1,6 @@
 /** Validation of CSIDrivers, CSINodes and CSIStorageCapacities. */
 import { type FieldError, Quantity } from "@quorate/object";
-import { FieldErrors, POINTER } from "@quorate/schema";
+import { FieldErrors, POINTER, type StrategyContext } from "@quorate/schema";
 import type {
   CSIDriver,
   CSINode,
@@ -103,14 +103,19 @@ export function validateCsiNode({ spec }: CSINode): FieldError[] {
 }
 
 /** Drivers may come and go; of one that stays, only the allocatable count may change. */
-export function validateCsiNodeUpdate(next: CSINode, current: CSINode): FieldError[] {
+export function validateCsiNodeUpdate(
+  next: CSINode,
+  current: CSINode,
+  { gates }: StrategyContext,
+): FieldError[] {
   const errors = new FieldErrors();
+  const isCountMutable = gates.isEnabled("MutableCSINodeAllocatableCount");
   // Compat: kube-apiserver prints its internal type.
-  const fixedPart = ({ name, nodeID, topologyKeys }: CSINodeDriver) => ({
+  const fixedPart = ({ name, nodeID, topologyKeys, allocatable }: CSINodeDriver) => ({
     Name: name,
     NodeID: nodeID,
     TopologyKeys: topologyKeys,
-    Allocatable: null,
+    Allocatable: isCountMutable || !allocatable ? null : { Count: allocatable.count ?? null },
   });
   const before = new Map(current.spec.drivers?.map((driver) => [driver.name, driver]));
   for (const driver of next.spec.drivers ?? []) {

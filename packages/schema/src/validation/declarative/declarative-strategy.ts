@@ -24,7 +24,7 @@ export class DeclarativeStrategy extends RuleStrategy {
 
   constructor(resource: StrategyResource, rules: KindRules, version: VersionedType) {
     super(resource, rules);
-    if (hasDeclarativeRules(version.type.name)) this.#version = version;
+    if (hasDeclarativeRules(version.type)) this.#version = version;
   }
 
   override validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {

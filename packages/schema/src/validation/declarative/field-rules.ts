@@ -124,7 +124,8 @@ function plainRule({ name, argument }: RuleText, field: RuleField): Rule {
         (value as number) < (old as number) &&
         errors.invalid(path, value, `may not be decreased from ${old}`);
     case "enum": {
-      const values = [...table.enum!].sort();
+      if (table.enum === undefined) return () => {};
+      const values = [...table.enum].sort();
       return ({ errors }, path, value) =>
         values.includes(value as string) || errors.notSupported(path, value, values);
     }

@@ -40,18 +40,26 @@ const SUBFIELD = /^subfield\((\w+)\)$/;
 const compiled = new WeakMap<TypeTable, Rule>();
 
 /** Whether any rule applies in or below a struct. */
-export function hasDeclarativeRules(type: TypeName | undefined): type is TypeName {
-  return type !== undefined && type in TAGS;
+export function hasDeclarativeRules(type: TypeTable): boolean {
+  return tagsOf(type) !== "";
+}
+
+function tagsOf(type: TypeTable): string {
+  return type.validationTags ?? TAGS[type.name] ?? "";
 }
 
 /** The rule that validates a struct and everything below it. */
 export function structValidator(type: TypeTable, resolve: Resolve): Rule {
   let rule = compiled.get(type);
   if (rule === undefined) {
-    const fields = TAGS[type.name]!.split("\n").map((line) => {
-      const [name = "", ...words] = line.split(" ");
-      return { field: type.byName.get(name)!, texts: words.map(parseRule) };
-    });
+    const fields = tagsOf(type)
+      .split("\n")
+      .flatMap((line) => {
+        const [name = "", ...words] = line.split(" ");
+        // Releases that enforce no tags borrow those of the default release, which has more fields.
+        const field = type.byName.get(name);
+        return field ? [{ field, texts: words.map(parseRule) }] : [];
+      });
     const named = (name: string) =>
       fields.flatMap(({ field, texts }) =>
         texts.filter((text) => text.name === name).map((text): TaggedField => [field, text]),
@@ -125,19 +133,20 @@ function subfieldOf({ prefixes }: RuleText): string | undefined {
 /** `+k8s:subfield`: rules that a field adds to the fields of its struct. */
 function subfieldValidators(table: FieldTable, texts: readonly RuleText[], resolve: Resolve): Rule[] {
   const names = new Set(texts.flatMap((text) => subfieldOf(text) ?? []));
-  return [...names].map((name) => {
+  return [...names].flatMap((name) => {
+    const field = resolve(table.value.ref!).byName.get(name);
     const inner = texts
       .filter((text) => subfieldOf(text) === name)
       .map((text) => ({ ...text, prefixes: text.prefixes.slice(0, -1) }));
-    return fieldValidator(resolve(table.value.ref!).byName.get(name)!, inner, resolve);
+    return field ? [fieldValidator(field, inner, resolve)] : [];
   });
 }
 
 /** The rules of the struct that a field holds, directly or in a list or map. */
 function nestedValidators(field: RuleField, resolve: Resolve): Rule[] {
   const { value } = field.table;
-  const { ref } = value.elem ?? value;
-  if (!hasDeclarativeRules(ref)) return [];
+  const { ref, type } = value.elem ?? value;
+  if (ref === undefined || type !== "struct" || !hasDeclarativeRules(resolve(ref))) return [];
   let inner: Rule | undefined;
   // Compiled when it is reached: some types contain themselves.
   const rule: Rule = (validation, path, struct, old) => {

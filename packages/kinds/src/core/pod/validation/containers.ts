@@ -85,6 +85,7 @@ function validateInitContainer(
     if (container[key])
       errors.forbidden(`${at}.${key}`, "may not be set for init containers without restartPolicy=Always");
   }
+  if (!scope.options.gates.hasChange("InitResizeRestartRejected")) return;
   container.resizePolicy?.forEach(({ restartPolicy }, position) => {
     if (restartPolicy !== "RestartContainer" || scope.options.oldHas(restartsInitOnResize)) return;
     const why = "must not be set to 'RestartContainer' for non-sidecar initContainers";

@@ -58,7 +58,7 @@ export function validatePodSpec(
   }
   if (spec.shareProcessNamespace && spec.hostPID) {
     errors.invalid(
-      `${field}.shareProcessNamespace`,
+      `${field}${options.gates.hasChange("ShareProcessNamespacePath") ? "" : ".securityContext"}.shareProcessNamespace`,
       true,
       "ShareProcessNamespace and HostPID cannot both be enabled",
     );

@@ -43,7 +43,7 @@ export function validateResize(next: Pod, current: Pod, { gates }: StrategyConte
   } else if (!semanticEqual(spec.resources, old.resources) && errors.list.length === 0)
     errors.forbidden("spec", ONLY);
   if (!validateOrder(spec, old, errors)) return errors.list;
-  validateContainers(spec, old, errors);
+  validateContainers(spec, old, errors, gates);
   if (gates.isEnabled("InPlacePodVerticalScalingMemoryBackedVolumes")) validateVolumeSizes(spec, old, errors);
   return errors.list;
 }
@@ -100,10 +100,13 @@ function validateOrder(spec: PodSpec, old: PodSpec, errors: FieldErrors): boolea
   return errors.list.length === before;
 }
 
-function validateContainers(spec: PodSpec, old: PodSpec, errors: FieldErrors): void {
+function validateContainers(spec: PodSpec, old: PodSpec, errors: FieldErrors, gates: Gates): void {
+  const isFixed = (one: Container) =>
+    !isSidecar(one) && !gates.isEnabled("InPlacePodVerticalScalingInitContainers");
   for (const list of ["initContainers", "containers"] as const) {
-    spec[list]?.forEach(({ resources }, index) => {
-      validateRemoved(resources, old[list]![index]!.resources, `spec.${list}[${index}]`, errors);
+    spec[list]?.forEach((container, index) => {
+      if (list === "initContainers" && isFixed(container)) return;
+      validateRemoved(container.resources, old[list]![index]!.resources, `spec.${list}[${index}]`, errors);
     });
   }
   spec.containers?.forEach((container, index) => {
@@ -112,6 +115,11 @@ function validateContainers(spec: PodSpec, old: PodSpec, errors: FieldErrors): v
   spec.initContainers?.forEach((container, index) => {
     const at = `spec.initContainers[${index}]`;
     const former = old.initContainers![index]!;
+    if (isFixed(container)) {
+      if (!semanticEqual(container, former))
+        errors.forbidden("spec", "resources for non-sidecar init containers are immutable");
+      return;
+    }
     if (!isOnlyResized(container, former)) {
       errors.forbidden(at, "only cpu and memory resources for init or sidecar containers are mutable");
     }

@@ -44,6 +44,7 @@ export function validateRestartPolicy(
 ): void {
   const { restartPolicy: policy, restartPolicyRules: rules } = container;
   if (policy === undefined && rules === undefined) return;
+  if (policy === undefined && isInit && !options.gates.hasChange("InitRestartRulesNeedPolicy")) return;
   const at = `${field}.restartPolicy`;
   const allowsRules = allowsRestartRules(options);
   if (policy === undefined && (isInit || allowsRules)) {
@@ -67,7 +68,12 @@ export function validateRestartPolicy(
     );
     return;
   }
-  if (rules.length > RULES_MAX) errors.tooMany(list, rules.length, RULES_MAX);
+  const limit = (path: string, { length }: readonly unknown[], most: number) => {
+    if (length <= most) return;
+    if (options.gates.hasChange("PreciseErrorTypes")) errors.tooMany(path, length, most);
+    else errors.tooLong(path, most);
+  };
+  limit(list, rules, RULES_MAX);
   const actions = allowsAll ? ["Restart", "RestartAllContainers"] : ["Restart"];
   rules.forEach(({ action = "", exitCodes }, index) => {
     if (!actions.includes(action)) errors.notSupported(`${list}[${index}].action`, action, actions);
@@ -79,6 +85,6 @@ export function validateRestartPolicy(
     const { operator = "", values = [] } = exitCodes;
     if (operator !== "In" && operator !== "NotIn")
       errors.notSupported(`${codes}.operator`, operator, ["In", "NotIn"]);
-    if (values.length > EXIT_CODES_MAX) errors.tooMany(`${codes}.values`, values.length, EXIT_CODES_MAX);
+    limit(`${codes}.values`, values, EXIT_CODES_MAX);
   });
 }

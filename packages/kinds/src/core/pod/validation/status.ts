@@ -52,7 +52,7 @@ export function validatePodStatus(next: Pod, current: Pod, { gates }: StrategyCo
     requireFirst(status.hostIPs, status.hostIP, "hostIP", errors);
     validateIps(status.hostIPs, before.hostIPs, "status.hostIPs", errors, gates);
   }
-  validateUsers(status, spec.os?.name ?? "linux", errors);
+  validateUsers(status, spec.os?.name ?? "linux", errors, gates);
   validateAllocatedResources(status, spec, errors);
   if (gates.isEnabled("ImageVolumeWithDigest")) validateImageDigests(status, errors);
   return errors.list;
@@ -155,7 +155,12 @@ function validateIps(
   }
 }
 
-function validateUsers(status: PodStatus, system: string, errors: FieldErrors): void {
+function validateUsers(
+  status: PodStatus,
+  system: string,
+  errors: FieldErrors,
+  gates: StrategyContext["gates"],
+): void {
   for (const [list] of LISTS) {
     status[list]?.forEach(({ user }, index) => {
       if (user?.linux === undefined) return;
@@ -163,7 +168,8 @@ function validateUsers(status: PodStatus, system: string, errors: FieldErrors): 
       if (system === "windows") errors.forbidden(at, "cannot be set for a windows pod");
       if (system !== "linux") return;
       const { uid, gid, supplementalGroups } = user.linux;
-      if (uid < 0 || uid > UID_MAX) errors.invalid(`${at}.uid`, uid, rangeText(0, UID_MAX));
+      if (!gates.hasChange("UnsignedStatusUID")) validateId(uid, at, ".uid", errors);
+      else if (uid < 0 || uid > UID_MAX) errors.invalid(`${at}.uid`, uid, rangeText(0, UID_MAX));
       validateId(gid, at, ".gid", errors);
       supplementalGroups?.forEach((group, position) => {
         validateId(group, at, `.supplementalGroups[${position}]`, errors);

@@ -116,7 +116,11 @@ const CHECKS: SourceChecks<Volume, PodOptions> = {
   },
   ephemeral,
   image(source, field, errors, options) {
-    if (!source.reference && !options.oldHas(hasEmptyImageReference)) errors.required(`${field}.reference`);
+    const isOptional = () =>
+      options.gates.hasChange("ImageReferenceInTemplates")
+        ? options.oldHas(hasEmptyImageReference)
+        : !field.startsWith("spec.volumes");
+    if (!source.reference && !isOptional()) errors.required(`${field}.reference`);
     errors.oneOf(source, "pullPolicy", field, PULL_POLICIES);
   },
 };
