@@ -8,7 +8,7 @@ import {
 import test from "ava";
 import { byProfile, loadCaseFiles } from "../src/case-file.ts";
 import { check, describe, type FileResult, isFailure } from "../src/check.ts";
-import { isRecorded, recordingsOf } from "../src/recording.ts";
+import { recordingsOf } from "../src/recording.ts";
 
 for (const files of byProfile(await loadCaseFiles([]))) {
   let results: Promise<FileResult[]> | undefined;
@@ -27,18 +27,11 @@ for (const files of byProfile(await loadCaseFiles([]))) {
 const sample = await loadCaseFiles(["releases/rules"]);
 // Not serial: the releases run side by side in this process.
 for (const release of RELEASE_MINORS.filter((minor) => minor !== KUBERNETES.minor)) {
-  const isAbsent =
-    release !== RELEASE_MINORS[0] && !isRecorded(recordingsOf(versionText(release)), sample[0]!);
-  (isAbsent ? test.skip : test)(
-    `${versionText(release)} has the fields, resources and rules of its kube-apiserver`,
-    async (t) => {
-      const [result] = await check(sample, recordingsOf(versionText(release)), effectiveVersion(release));
-      t.is(result!.error, undefined);
-      t.true(result!.compared > 0);
-      t.deepEqual(
-        result!.findings.filter(isFailure).map((finding) => describe(finding)),
-        [],
-      );
-    },
-  );
+  test(`${versionText(release)} has the fields, resources and rules of its kube-apiserver`, async (t) => {
+    const [result] = await check(sample, recordingsOf(versionText(release)), effectiveVersion(release));
+    t.is(result!.error, undefined);
+    t.true(result!.compared > 0);
+    const failures = result!.findings.filter(isFailure).map((finding) => describe(finding));
+    t.deepEqual(failures, []);
+  });
 }
