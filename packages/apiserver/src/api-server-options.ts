@@ -27,6 +27,7 @@ import type { HostEndpoint } from "./endpoints/host-routes.ts";
 import type { FaultSource } from "./faults/fault-source.ts";
 import type { FlowView } from "./flow/flow-view.ts";
 import type { Limits } from "./limits.ts";
+import type { OutdatedApiObserver } from "./metrics/deprecated-apis.ts";
 import type { Connect } from "./proxy/backend-pool.ts";
 import type { ProxySettings } from "./proxy/proxy-settings.ts";
 import type { RequestRecord } from "./timing/request-record.ts";
@@ -109,6 +110,8 @@ export interface ApiServerOptions {
   readonly setVerbosity?: SetVerbosity;
   /** Collects traces; absent: no tracing. */
   readonly tracer?: RequestTracer;
+  /** Hears each request for a deprecated resource, with its warning, and for one that is not served. */
+  readonly observeOutdatedApi?: OutdatedApiObserver;
   /** Injects faults, for tests of clients. */
   readonly faults?: FaultSource;
   /** Additional paths that the host serves. */

@@ -174,7 +174,7 @@ function makeApi({ options, limits, log, registry, services, proxyClient }: ApiD
     watches,
     watchMetrics: new WatchMetrics(registry),
     tunnelMetrics: new TunnelMetrics(registry),
-    deprecatedApis: new DeprecatedApis(registry),
+    deprecatedApis: new DeprecatedApis(registry, options.observeOutdatedApi),
     aggregator: new Aggregator({ services, client, watches, settings }),
     backends,
     proxying: settings,

@@ -67,3 +67,36 @@ test("the trace of one run gives the next one the same faults", async (t) => {
   t.regex(first.out, /200\n503/);
   t.deepEqual(await run([`--replay=${file}`, ...command]), first);
 });
+
+/** Requests four APIs; fails on 1.35, and interrupts test-env on 1.37. */
+const USES_APIS = `
+  const config = require("node:fs").readFileSync(process.env.KUBECONFIG, "utf8");
+  const field = (name) => new RegExp(name + ": (\\\\S+)").exec(config)[1];
+  const [ca, cert, key] = ["certificate-authority", "client-certificate", "client-key"].map((name) =>
+    Buffer.from(field(name + "-data"), "base64"));
+  const get = (path) => new Promise((done) => require("node:https").get(field("server") + path,
+    { ca, cert, key, agent: false, headers: { "user-agent": "suite/1" } }, (response) => done(response.resume())));
+  const paths = ["/api/v1/endpoints", "/apis/extensions/v1beta1/ingresses", "/apis/example.com/v1/widgets",
+    "/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies"];
+  Promise.all(paths.map(get)).then(() => {
+    if (process.env.QUORATE_KUBERNETES_VERSION === "1.35") process.exit(3);
+    process.kill(process.ppid, "SIGINT");
+    setTimeout(() => {}, 60_000);
+  });
+`;
+
+test("several versions: it goes on after a failure, stops at Ctrl-C, and reports results and APIs", async (t) => {
+  const { code, out } = await run([
+    "--kubernetes-version=1.35,1.37,1.34",
+    "--",
+    process.execPath,
+    "-e",
+    USES_APIS,
+  ]);
+  t.is(code, 130);
+  t.regex(out, /^1\.35 .* failed \(exit code 3\)\n1\.37 .* interrupted\n1\.34 .* skipped$/m);
+  t.regex(out, /^v1 endpoints +deprecated +1\.35,1\.37 +suite .*EndpointSlice$/m);
+  t.regex(out, /^extensions\/v1beta1 ingresses +removed \(404\) .* use networking\.k8s\.io\/v1 ingresses$/m);
+  t.regex(out, /mutatingadmissionpolicies +added in 1\.36 \(404\) +1\.35 /);
+  t.notRegex(out, /widgets/);
+});

@@ -12,6 +12,7 @@ const OPTIONS: Fields<ControlPlaneOptions> = {
   flags: 1,
   ...{ crds: 1, objects: 1, users: 1, webhooks: 1, webhookPort: 1, nodes: 1, runCommands: 1 },
   realControllers: 1,
+  deprecatedApiLog: 1,
   ...{ controllers: 1, disabledAdmission: 1, featureGates: 1, runtimeConfig: 1, proxyToLoopback: 1 },
   ...{ host: 1, port: 1, serviceRanges: 1, log: 1, seed: 1, replay: 1, version: 1 },
 };

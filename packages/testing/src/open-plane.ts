@@ -162,6 +162,7 @@ function settingsOf(dependencies: PlaneDependencies): ServeApiOptions {
     admission: admissionOf(options),
     namespaceSettleMs: 0,
     servesPage: true,
+    deprecatedApiLog: options.deprecatedApiLog,
     ...served,
     listen: { host, port },
     serviceRanges,

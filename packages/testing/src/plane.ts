@@ -32,6 +32,8 @@ export interface ControlPlaneOptions extends FaultOptions {
   readonly host?: string;
   readonly port?: number;
   readonly serviceRanges?: string;
+  /** A file that gets a JSON line for each deprecated or removed API that a client uses. */
+  readonly deprecatedApiLog?: string;
   /** As `--controllers`; all where absent. */
   readonly controllers?: readonly string[];
   /** As `--proxy-to-loopback`. */

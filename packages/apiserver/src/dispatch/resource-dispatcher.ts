@@ -38,6 +38,7 @@ export class ResourceDispatcher {
     }
     exchange.resource = schema.findResource(info.group, info.version, info.resource);
     if (exchange.resource !== undefined) return this.#dispatchTo(exchange.resource, exchange);
+    this.#api.deprecatedApis.notServed(exchange);
     sendNotFoundInGroup(exchange, schema, info.group);
   }
 

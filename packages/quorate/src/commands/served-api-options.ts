@@ -3,10 +3,13 @@ import { sparseList } from "@quorate/server/flag-values";
 import type { ServedApiFlags } from "@quorate/server/read-served-api";
 import type { Command } from "commander";
 
-/** Adds the flags to a command. */
-export function addServedApiOptions(command: Command): Command {
+/** Adds the flags to a command; `versionHelp` describes --kubernetes-version. */
+export function addServedApiOptions(
+  command: Command,
+  versionHelp = "the Kubernetes release to be, such as 1.35",
+): Command {
   return command
-    .option("--kubernetes-version <version>", "the Kubernetes release to be, such as 1.35 (default: 1.37)")
+    .option("--kubernetes-version <version>", `${versionHelp} (default: 1.37)`)
     .option(
       "--feature-gates <list>",
       "Kubernetes feature gates: Name=true,Other=false, AllAlpha=true",

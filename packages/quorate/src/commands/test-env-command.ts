@@ -2,18 +2,22 @@
  * `quorate test-env -- COMMAND`: a temporary control plane for one test command, in any language.
  *
  *   quorate test-env --crds config/crd -- go test ./...
+ *   quorate test-env --kubernetes-version 1.35,1.36,1.37 -- go test ./...
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
+import { KUBERNETES, versionText } from "@quorate/base/kubernetes-version";
+import { readRelease } from "@quorate/server/effective-version";
 import { integer, list } from "@quorate/server/flag-values";
 import type { ServedApiFlags } from "@quorate/server/read-served-api";
 import type { TracedFault } from "@quorate/testing/fault-trace";
 import { type ControlPlane, WEBHOOK_PORT } from "@quorate/testing/plane";
 import { Command } from "commander";
 import { addServedApiOptions, servedApiArgs } from "./served-api-options.ts";
+import { readApiUses, renderApiUses, renderResults, type VersionRun } from "./test-env-report.ts";
 
 interface TestEnvFlags extends ServedApiFlags {
   readonly crds: string[];
@@ -34,6 +38,10 @@ const PASSED_ON = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const NOT_FOUND = 127;
 const SIGNALLED = 128;
 
+function codeOfSignal(signal: NodeJS.Signals | null): number {
+  return SIGNALLED + (signal === null ? 0 : constants.signals[signal]);
+}
+
 /** The exit code of the command, which gets our signals. */
 function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -51,7 +59,7 @@ function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): 
     });
     child.on("exit", (code, signal) => {
       done();
-      resolve(code ?? SIGNALLED + (signal === null ? 0 : constants.signals[signal]));
+      resolve(code ?? codeOfSignal(signal));
     });
   });
 }
@@ -82,11 +90,23 @@ async function forWebhooks(plane: ControlPlane, folder: string, port: number): P
   return { QUORATE_WEBHOOK_CERT_DIR: folder, QUORATE_WEBHOOK_PORT: String(port) };
 }
 
-async function testEnv(words: readonly string[], { trace, replay, ...flags }: TestEnvFlags): Promise<void> {
-  const [command, ...args] = words;
-  if (command === undefined) {
-    throw new CodedError("BAD_FLAGS", "say what to run, as in: quorate test-env -- go test ./...");
-  }
+/** One run: what to start, and where its files go. */
+interface Run {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly version: string;
+  readonly folder: string;
+  /** The file of --deprecated-api-log. */
+  readonly apiLog: string;
+  /** Aborted by a signal, with its name as the reason. */
+  readonly interrupt: AbortSignal;
+}
+
+/** Resolves with the command's exit code; rejects if the control plane can't start. */
+async function runOnPlane(
+  { command, args, version, folder, apiLog, interrupt }: Run,
+  { trace, replay, ...flags }: TestEnvFlags,
+): Promise<number> {
   const [{ startControlPlane }, { writeEnvtestAssets }] = await Promise.all([
     import("@quorate/testing/control-plane"),
     import("@quorate/testing/envtest-assets"),
@@ -94,38 +114,115 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
   // A list without a star runs only what it names.
   const controllers = flags.controllers === false ? ["-garbage-collector-controller"] : flags.controllers;
   const { kubernetesVersion, serveFlag, ...options } = flags;
+  const plane = await startControlPlane({
+    ...options,
+    version: kubernetesVersion,
+    flags: serveFlag,
+    controllers,
+    deprecatedApiLog: apiLog,
+    replay: replay ? await readTrace(replay) : undefined,
+  }).catch((error: Error) => {
+    // A rejected object is the user's mistake, so it is shown without a stack frame.
+    throw error.name === "ApiError" ? new CodedError("BAD_MANIFEST", error.message) : error;
+  });
+  try {
+    const kubeconfig = join(folder, "kubeconfig");
+    const serveArgs = [...servedApiArgs(flags), `--deprecated-api-log=${apiLog}`, ...(serveFlag ?? [])];
+    await Promise.all([
+      plane.writeKubeconfig(kubeconfig),
+      writeEnvtestAssets(folder, controllers, serveArgs),
+    ]);
+    // An unwritable trace file is reported before the run, not after it.
+    await writeTrace(trace, plane);
+    const webhooks = flags.webhooks.length > 0 && (await forWebhooks(plane, folder, flags.webhookPort));
+    if (interrupt.aborted) return codeOfSignal(interrupt.reason);
+    const own = { KUBECONFIG: kubeconfig, KUBEBUILDER_ASSETS: folder, QUORATE_KUBERNETES_VERSION: version };
+    const code = await run(command, args, { ...process.env, ...webhooks, ...own });
+    await writeTrace(trace, plane);
+    const { length } = plane.faults.missed;
+    if (length > 0) process.stderr.write(`quorate: --replay: faults whose request never came: ${length}\n`);
+    return code;
+  } finally {
+    await plane.stop();
+  }
+}
+
+/** Calls `runAs`, which returns the result, with a temporary folder, and collects the APIs that were used. */
+async function recordRun(
+  given: Omit<Run, "folder" | "apiLog">,
+  runAs: (run: Run) => Promise<string>,
+): Promise<VersionRun> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-test-env-"));
   try {
-    const plane = await startControlPlane({
-      ...options,
-      version: kubernetesVersion,
-      flags: serveFlag,
-      controllers,
-      replay: replay ? await readTrace(replay) : undefined,
-    }).catch((error: Error) => {
-      // A rejected object is the user's mistake, so it is shown without a stack frame.
-      throw error.name === "ApiError" ? new CodedError("BAD_MANIFEST", error.message) : error;
-    });
-    try {
-      const kubeconfig = join(folder, "kubeconfig");
-      await Promise.all([
-        plane.writeKubeconfig(kubeconfig),
-        writeEnvtestAssets(folder, controllers, [...servedApiArgs(flags), ...(serveFlag ?? [])]),
-      ]);
-      // An unwritable trace file is reported before the run, not after it.
-      await writeTrace(trace, plane);
-      const webhooks = flags.webhooks.length > 0 && (await forWebhooks(plane, folder, flags.webhookPort));
-      const env = { ...process.env, ...webhooks, KUBECONFIG: kubeconfig, KUBEBUILDER_ASSETS: folder };
-      process.exitCode = await run(command, args, env);
-      await writeTrace(trace, plane);
-      const { length } = plane.faults.missed;
-      if (length > 0) process.stderr.write(`quorate: --replay: faults whose request never came: ${length}\n`);
-    } finally {
-      await plane.stop();
-    }
+    const [apiLog, began] = [join(folder, "deprecated-apis.jsonl"), performance.now()];
+    const result = await runAs({ ...given, folder, apiLog });
+    const seconds = (performance.now() - began) / 1_000;
+    return { version: given.version, result, seconds, uses: await readApiUses(apiLog) };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** Goes on after a failure, and stops at a signal. The exit code is that of the first failure. */
+async function runOnEach(
+  versions: readonly string[],
+  given: Pick<Run, "command" | "args" | "interrupt">,
+  flags: TestEnvFlags,
+): Promise<number> {
+  const { interrupt } = given;
+  const runs: VersionRun[] = [];
+  let exitCode = 0;
+  const runAs = async (one: Run): Promise<string> => {
+    process.stderr.write(`quorate: Kubernetes ${one.version}\n`);
+    try {
+      const code = await runOnPlane(one, { ...flags, kubernetesVersion: one.version });
+      exitCode ||= code;
+      return interrupt.aborted ? "interrupted" : code === 0 ? "passed" : `failed (exit code ${code})`;
+    } catch (error) {
+      exitCode ||= 1;
+      return `failed to start: ${messageOf(error)}`;
+    }
+  };
+  for (const version of versions) {
+    const skipped = { version, result: "skipped", uses: [] };
+    runs.push(interrupt.aborted ? skipped : await recordRun({ ...given, version }, runAs));
+  }
+  const apis = renderApiUses(runs) || "No deprecated or removed API was used.\n";
+  process.stdout.write(`\n${renderResults(runs)}\n${apis}`);
+  return interrupt.aborted ? codeOfSignal(interrupt.reason) : exitCode;
+}
+
+/** Throws BAD_FLAGS before anything runs. */
+function versionsOf({ kubernetesVersion, trace }: TestEnvFlags): string[] {
+  const minors = kubernetesVersion
+    ? kubernetesVersion.split(",").map((text) => readRelease(text))
+    : [KUBERNETES.minor];
+  const versions = [...new Set(minors)].map(versionText);
+  if (trace === undefined || versions.length === 1) return versions;
+  throw new CodedError("BAD_FLAGS", "--trace records one run: give one --kubernetes-version");
+}
+
+async function testEnv(words: readonly string[], flags: TestEnvFlags): Promise<void> {
+  const [command, ...args] = words;
+  if (command === undefined) {
+    throw new CodedError("BAD_FLAGS", "say what to run, as in: quorate test-env -- go test ./...");
+  }
+  const versions = versionsOf(flags);
+  const interrupt = new AbortController();
+  // Only once: outside of the command, a second signal ends the process.
+  for (const signal of PASSED_ON) process.once(signal, () => interrupt.abort(signal));
+  const given = { command, args, interrupt: interrupt.signal };
+  if (versions.length > 1) {
+    process.exitCode = await runOnEach(versions, given, flags);
+    return;
+  }
+  const version = versions[0]!;
+  const kubernetesVersion = flags.kubernetesVersion && version;
+  const only = await recordRun({ ...given, version }, async (one) => {
+    process.exitCode = await runOnPlane(one, { ...flags, kubernetesVersion });
+    return "";
+  });
+  if (kubernetesVersion) process.stderr.write(renderApiUses([only]));
 }
 
 /** The command. */
@@ -161,5 +258,8 @@ export function testEnvCommand(): Command {
     .option("--seed <number>", "seed of the random faults", integer(0), 1)
     .option("--trace <file>", "record the injected faults in this file")
     .option("--replay <file>", "inject exactly the faults of a --trace file");
-  return addServedApiOptions(command).action(testEnv);
+  return addServedApiOptions(
+    command,
+    "Kubernetes releases, such as 1.35,1.36: the command runs once for each",
+  ).action(testEnv);
 }

@@ -11,6 +11,7 @@ import { boolean, list, pairs } from "./flag-values.ts";
 export interface DiagnosticsFlags {
   readonly profiling: boolean;
   readonly debugSocketPath?: string;
+  readonly deprecatedApiLog?: string;
   readonly enableLogsHandler: boolean;
   readonly disabledMetrics?: readonly string[];
   readonly allowMetricLabels?: Readonly<Record<string, string>>;
@@ -33,6 +34,7 @@ export const DIAGNOSTICS_FLAGS: readonly FlagRow[] = [
   ["--profiling [boolean]", "serve /debug/pprof, /debug/flags/v and DELETE /metrics", boolean, true],
   ["--debug-socket-path <path>", "Unix socket with /debug/pprof and /debug/flags/v, without authentication"],
   ["--enable-logs-handler [boolean]", `serve the files of ${LOGS_DIRECTORY} at /logs`, boolean, false],
+  ["--deprecated-api-log <file>", "append a JSON line for each deprecated or removed API that a client uses"],
   ["--disabled-metrics <names>", "metrics that are not served", list],
   [
     "--allow-metric-labels <rule>",

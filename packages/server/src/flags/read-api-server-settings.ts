@@ -43,6 +43,7 @@ export async function readApiServerSettings(
     // Compat: to kube-apiserver it is a path, so `kubernetes.io` and `/kubernetes.io/` name the same keys.
     keyPrefix: flags.etcdPrefix.replace(/^\/?/, "/").replace(/\/+$/, ""),
     limits: requestLimits(flags),
+    ...(flags.deprecatedApiLog && { deprecatedApiLog: flags.deprecatedApiLog }),
     servesPage: flags.ui,
   };
 }

@@ -46,6 +46,8 @@ export interface ApiServerSettings extends ServedApi {
   /** For each store of --etcd-servers-overrides, its resources as `group/resource`. */
   readonly overriddenResources?: readonly (readonly string[])[];
   readonly limits?: Partial<Limits>;
+  /** The file of --deprecated-api-log; absent: none. */
+  readonly deprecatedApiLog?: string | undefined;
   /** The live page. */
   readonly servesPage?: boolean;
 }
@@ -75,6 +77,7 @@ const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   keyPrefix: true,
   overriddenResources: true,
   limits: true,
+  deprecatedApiLog: true,
   servesPage: true,
 };
 

@@ -151,6 +151,13 @@ export async function openApiServer(
   const { kv, schema, stores, clock, random, log, encryption, metrics } = dependencies;
   const { storeMetrics, collectMetrics, collectFlows, collectRequests, members } = dependencies;
   const state: ApiServerState = { isBootstrapped: false, isStopping: false };
+  const observeOutdatedApi = settings.deprecatedApiLog
+    ? await (await import("./deprecated-api-log.ts")).openDeprecatedApiLog(
+        settings.deprecatedApiLog,
+        schema,
+        log,
+      )
+    : undefined;
   const roles = new RoleInformer(stores, clock, log);
   const revocations = new RevocationInformer(stores, clock, log);
   const rbac = new RbacAuthorizer(roles);
@@ -233,6 +240,7 @@ export async function openApiServer(
     collectRequests,
     collectActivity: dependencies.collectActivity,
     tracer,
+    observeOutdatedApi,
     faults: dependencies.faults,
   }).catch((error: unknown) => {
     void close();
