@@ -2,7 +2,7 @@
  * Typed access to what asn1js has decoded. The library accepts all of BER and Go only DER, so every value is
  * checked for the one encoding that DER allows: no two readers can then see different values in it.
  */
-import type { AsnType, Constructed, ObjectIdentifier, UTCTime } from "asn1js";
+import type { AsnType, Constructed, ObjectIdentifier } from "asn1js";
 import { loadAsn1js } from "./load-asn1js.cjs";
 
 /** Identifier octets of the universal types in use. */
@@ -164,12 +164,16 @@ export class DerValue {
   /** A UTCTime or GeneralizedTime of RFC 5280, in milliseconds since 1970. */
   timeMs(): number {
     if (this.tag !== Tag.utcTime) this.#expect(Tag.generalizedTime);
-    const date = (this.#block as UTCTime).toDate();
-    const digits = date.toISOString().replace(/[-:T]|\.000/g, "");
-    // The library carries a 13th month over into the next year.
-    if (this.content.toString("latin1") !== digits.slice(this.tag === Tag.utcTime ? 2 : 0)) {
-      throw syntaxError("invalid time");
-    }
+    // Compat: the library takes the years before 100 for 19xx, and Go writes an unset time as year 1.
+    const text = this.content.toString("latin1");
+    const century = this.tag === Tag.generalizedTime ? "" : text < "50" ? "20" : "19";
+    const iso = (century + text).replace(
+      /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/,
+      "$1-$2-$3T$4:$5:$6.000Z",
+    );
+    const date = new Date(iso);
+    // Date carries 30 February over into March.
+    if (iso === century + text || date.toJSON() !== iso) throw syntaxError("invalid time");
     return date.getTime();
   }
 }

@@ -1,5 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import test from "ava";
+import { DerValue } from "../src/der-value.ts";
 import { decodePem, isCaEntry, nodeCertificateOf, revokedSerials } from "../src/index.ts";
 import { encodePem } from "../src/pem.ts";
 import { issuerOf, signCertificate } from "../src/sign-certificate.ts";
@@ -30,6 +31,15 @@ test("an entry of a bundle is one whole certificate, whatever the bundle's size"
   t.throws(() => isCaEntry(certificate(name(), { extensions: [IS_CA, IS_CA] }).der, 1_000), {
     message: /duplicate/,
   });
+});
+
+test("a time may be in any year, also Go's zero time, but must exist", (t) => {
+  const read = (tag: number, text: string) => new Date(DerValue.decode(tlv(tag, text)).timeMs()).toJSON();
+  t.is(read(0x18, "00010101000000Z"), "0001-01-01T00:00:00.000Z");
+  t.is(read(0x17, "491231235959Z"), "2049-12-31T23:59:59.000Z");
+  t.is(read(0x17, "500101000000Z"), "1950-01-01T00:00:00.000Z");
+  for (const text of ["20251301000000Z", "20250230000000Z", "20250101240000Z", "20250101000000.5Z"])
+    t.throws(() => read(0x18, text));
 });
 
 test("a certificate that holds another one's PEM is not taken for that one", (t) => {
