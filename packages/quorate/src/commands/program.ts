@@ -27,6 +27,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = lookupTable({
   "test-env": async () => (await import("./test-env-command.ts")).testEnvCommand(),
   plane: async () => (await import("./plane-command.ts")).planeCommand(),
   fault: async () => (await import("./fault-command.ts")).faultCommand(),
+  check: async () => (await import("./check/check-command.ts")).checkCommand(),
   import: async () => (await import("./copy/import-command.ts")).importCommand(),
   export: async () => (await import("./copy/export-command.ts")).exportCommand(),
   completion: async () =>

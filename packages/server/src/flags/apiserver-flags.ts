@@ -77,6 +77,11 @@ export function addApiserverFlags(command: Command): Command {
   return command;
 }
 
+/** Why one of these flags has no effect. */
+export function whyIgnored(name: string): string {
+  return IGNORED[name] ?? "this value changes nothing";
+}
+
 /** Those of these flags that were given, with their values. */
 export function givenApiserverFlags(given: Readonly<Record<string, unknown>>): [string, string][] {
   return NAMES.flatMap((name) => {

@@ -13,7 +13,7 @@ import { logSettings } from "./start-lines.ts";
 import { type StoreConfig, storeConfigOf } from "./store-config.ts";
 import { currentName, EFFECTLESS, STORE_FLAGS, warningOf } from "./store-flags.ts";
 import { helpText, USAGE_LINES, versionText } from "./store-help.ts";
-import { LOG_LEVELS, type LogLevel, StoreLog } from "./store-log.ts";
+import { LOG_LEVELS, type LogLevel, StoreLog, type StoreLogOptions } from "./store-log.ts";
 import type { TlsConfig } from "./tls-config.ts";
 import { readClientTls, readPeerTls } from "./tls-files.ts";
 
@@ -59,7 +59,7 @@ export async function readStoreSettings(
       return 0;
     }
     const values = await gather(parsed, flags.text("config-file"), environment, early);
-    log = logOf(values);
+    log = new StoreLog(logOptionsOf(values));
     log.info("Running: ", { args: ["quorate", "store", ...args] });
     const config = storeConfigOf(values);
     warn(values, config, log);
@@ -70,6 +70,33 @@ export async function readStoreSettings(
     else log.warn("failed to verify flags", { error: error.message });
     return FAILED;
   }
+}
+
+/**
+ * Validates what a start would, and returns the flags that have no effect, with the reason. Throws for the
+ * first setting that is rejected. Self-signed certificates go into `scratch`; nothing else is written.
+ */
+export async function checkStoreSettings(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  scratch: string,
+): Promise<(readonly [flag: string, reason: string])[]> {
+  const parsed = parseGoFlags(args, STORE_FLAGS);
+  if (parsed.rest.length > 0) throw refused(`${JSON.stringify(parsed.rest[0])} is not a valid flag`);
+  const ignored: [string, string][] = [];
+  const silent = () => new StoreLog({ level: "fatal", format: "json", outputs: ["/dev/null"] });
+  const collecting = silent();
+  collecting.warn = (message, fields) =>
+    void ignored.push([String(fields?.key ?? fields?.["environment-variable"]).split("=")[0]!, message]);
+  const values = await gather(parsed, parsed.given.get("config-file") ?? "", environment, collecting);
+  logOptionsOf(values);
+  const config = storeConfigOf(values);
+  await readFiles({ ...config, dataDir: scratch }, silent());
+  for (const name of values.explicit) {
+    if (EFFECTLESS.has(currentName(name)) || name.startsWith("discovery") && config.unusableDiscovery)
+      ignored.push([`--${name}`, "it has no effect on Quorate's store"]);
+  }
+  return ignored;
 }
 
 function refused(message: string): CodedError<"BAD_FLAGS"> {
@@ -98,7 +125,7 @@ async function gather(
   return values;
 }
 
-function logOf(values: GivenFlags): StoreLog {
+function logOptionsOf(values: GivenFlags): StoreLogOptions {
   const level = values.text("log-level");
   const format = values.text("log-format");
   if (!LOG_LEVELS.includes(level as LogLevel)) {
@@ -113,7 +140,7 @@ function logOf(values: GivenFlags): StoreLog {
   if (outputs.length > 1 && outputs.includes("default")) {
     throw refused(`multi logoutput for "default" is not supported yet`);
   }
-  return new StoreLog({ level: level as LogLevel, format, outputs });
+  return { level: level as LogLevel, format, outputs };
 }
 
 function warn(values: GivenFlags, config: StoreConfig, log: StoreLog): void {
