@@ -238,6 +238,8 @@ async function endBySignal(
   await api.close(GRACE_MS);
   await open.stop({ transferLeadership: true });
   log.info("closed etcd server", about);
+  // The first process of a container is not ended by a signal that it has no handler for.
+  if (process.pid === 1) process.exit(0);
   // As in etcd, the parent process sees termination by the signal.
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
