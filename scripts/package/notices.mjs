@@ -4,7 +4,9 @@ import { dirname, join, sep } from "node:path";
 
 const IN_LIBRARY = `${sep}node_modules${sep}`;
 const LICENCE_FILE = /^(licen[cs]e|copying|notice)([.-].*)?$/i;
-const LINE = "-".repeat(100);
+
+/** Stands between two notices. */
+export const SEPARATOR = `\n${"-".repeat(100)}\n`;
 
 /** The folder of the library that a module belongs to; undefined for the project's own. */
 function libraryOf(moduleId) {
@@ -20,7 +22,8 @@ function isLibrary(folder) {
   return existsSync(file) && JSON.parse(readFileSync(file, "utf8")).name !== undefined;
 }
 
-function noticeOf(folder) {
+/** The name and the licence text of the library in a folder. */
+export function noticeOf(folder) {
   const { name, version, license, author } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   const texts = readdirSync(folder)
     .filter((file) => LICENCE_FILE.test(file))
@@ -35,5 +38,5 @@ export function noticesOf(moduleIds) {
   const folders = new Set(moduleIds.map(libraryOf).filter((folder) => folder !== undefined));
   const notices = [...folders].map(noticeOf).sort((a, b) => a.name.localeCompare(b.name));
   const head = "Quorate contains code of these libraries, under their own licences.\n";
-  return [head, ...notices.map(({ text }) => text)].join(`\n${LINE}\n`);
+  return [head, ...notices.map(({ text }) => text)].join(SEPARATOR);
 }

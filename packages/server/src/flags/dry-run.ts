@@ -1,11 +1,11 @@
 /** Validates flags of `quorate serve` and the files they name as a start does, without starting anything. */
 import { CodedError, messageOf } from "@quorate/base";
-import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import {
   checkStoredObjects,
   type KeySource,
   type StoredObjectsReport,
 } from "@quorate/registry/check-stored-objects";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { ETCD_FLAGS, openExternalEtcd } from "@quorate/store-server/external-etcd";
 import { readCredentials } from "../member/member-api.ts";
 import type { MemberOptions } from "../member/member-options.ts";

@@ -93,7 +93,7 @@ export async function checkStoreSettings(
   const config = storeConfigOf(values);
   await readFiles({ ...config, dataDir: scratch }, silent());
   for (const name of values.explicit) {
-    if (EFFECTLESS.has(currentName(name)) || name.startsWith("discovery") && config.unusableDiscovery)
+    if (EFFECTLESS.has(currentName(name)) || (name.startsWith("discovery") && config.unusableDiscovery))
       ignored.push([`--${name}`, "it has no effect on Quorate's store"]);
   }
   return ignored;

@@ -44,7 +44,8 @@ export async function checkCluster(lines: readonly CommandLine[], store: StoreFl
           ? { ignored: await checkStoreSettings(rest, environment, directory) }
           : dryRun(rest, directory),
       );
-      for (const [flag, reason] of accepted?.ignored ?? []) findings.push({ flag, result: "ignored", reason });
+      for (const [flag, reason] of accepted?.ignored ?? [])
+        findings.push({ flag, result: "ignored", reason });
       for (const reason of accepted?.options?.warnings ?? [])
         findings.push({ flag: /--[\w-]+/.exec(reason)?.[0] ?? "", result: "warning", reason });
       if (accepted?.options) member ??= accepted as DryRun;

@@ -18,11 +18,15 @@ function renderReport({ safe, programs, objects }: CheckReport): string {
       ...objects.unserved.map(({ prefix, keys }) => [prefix, "not served", `keys that stay stored: ${keys}`]),
     ];
     const table = rows.length > 0 ? renderTable([["KEY", "RESULT", "REASON"], ...rows]) : "";
-    parts.push(`Stored objects: ${objects.readable} readable, ${objects.unreadable.length} unreadable\n${table}`);
+    parts.push(
+      `Stored objects: ${objects.readable} readable, ${objects.unreadable.length} unreadable\n${table}`,
+    );
   }
   if (!safe) parts.push("The move is not safe: fix what is rejected or unreadable.\n");
-  else if (!objects) parts.push("No flag is rejected. To check the objects, give --snapshot or --endpoints.\n");
-  else if (programs.length === 0) parts.push("All objects are readable. To check flags, give the manifests.\n");
+  else if (!objects)
+    parts.push("No flag is rejected. To check the objects, give --snapshot or --endpoints.\n");
+  else if (programs.length === 0)
+    parts.push("All objects are readable. To check flags, give the manifests.\n");
   else parts.push("The move is safe.\n");
   return parts.join("\n");
 }
@@ -48,10 +52,14 @@ async function check(words: string[], flags: StoreFlags & { readonly output: Out
 /** The command with its flags. */
 export function checkCommand(): Command {
   return new Command("check")
-    .description("before a move from kube-apiserver and etcd: report unsupported flags and unreadable objects")
+    .description(
+      "before a move from kube-apiserver and etcd: report unsupported flags and unreadable objects",
+    )
     .usage("[options] [files...] [-- kube-apiserver|etcd flags...]")
     .argument("[files...]", "manifests, systemd units or command lines of kube-apiserver and etcd")
-    .addOption(new Option("--snapshot <file>", "read the objects from an etcd snapshot").conflicts("endpoints"))
+    .addOption(
+      new Option("--snapshot <file>", "read the objects from an etcd snapshot").conflicts("endpoints"),
+    )
     .option("--skip-hash-check", "accept a database that was copied from etcd's data directory")
     .option("--endpoints <urls>", "read the objects from a running etcd", (text, before?: string[]) =>
       list(text, before),

@@ -44,7 +44,11 @@ export async function findRejectedFlags<Result>(
   const attempt = (flags: readonly Flag[]): Promise<{ accepted?: Result; error?: string }> =>
     validate(flags.flatMap(({ words }) => words)).then(
       (accepted) => ({ accepted }),
-      (error: unknown) => ({ error: messageOf(error).replace(/^error: /, "").replaceAll("\n", " ") }),
+      (error: unknown) => ({
+        error: messageOf(error)
+          .replace(/^error: /, "")
+          .replaceAll("\n", " "),
+      }),
     );
   let flags = flagsIn(args);
   const leaveOut = (flag: Flag, result: FlagFinding["result"], reason: string) => {
@@ -68,7 +72,8 @@ export async function findRejectedFlags<Result>(
     const { accepted, error } = await attempt(flags);
     if (error === undefined) return { findings, accepted };
     const cause = await findCause(error);
-    if (cause === undefined) return { findings: [...findings, { flag: "", result: "rejected", reason: error }] };
+    if (cause === undefined)
+      return { findings: [...findings, { flag: "", result: "rejected", reason: error }] };
     const isLeftOut = (name: string) => name !== cause.name && findings.some(({ flag }) => flag === name);
     const needed = namesIn(error).find(isLeftOut);
     if (needed) leaveOut(cause, "unchecked", `it depends on ${needed}`);
