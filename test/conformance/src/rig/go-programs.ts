@@ -16,6 +16,7 @@ const PACKAGES = {
   kubelet: "k8s.io/kubernetes/cmd/kubelet",
   "kube-proxy": "k8s.io/kubernetes/cmd/kube-proxy",
   kubectl: "k8s.io/kubernetes/cmd/kubectl",
+  kubeadm: "k8s.io/kubernetes/cmd/kubeadm",
   "e2e.test": "k8s.io/kubernetes/test/e2e",
   ginkgo: "github.com/onsi/ginkgo/v2/ginkgo",
   agnhost: "k8s.io/kubernetes/test/images/agnhost",
