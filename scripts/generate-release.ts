@@ -4,7 +4,6 @@
  * committed; docs/new-release.md describes the work that follows.
  */
 import { parseArgs } from "node:util";
-import { Command } from "commander";
 import { ReleaseSource } from "../bench/src/targets/release-source.ts";
 import { RELEASES } from "../packages/base/src/generated/releases.ts";
 import { KUBERNETES } from "../packages/base/src/kubernetes-version.ts";
@@ -62,8 +61,10 @@ writeSource("schema", "releases/index.ts", [
 ]);
 
 const { ADMISSION_PLUGINS } = await import("../packages/admission/src/plugin-names.ts");
-const { addServeFlags } = await import("../packages/server/src/flags/serve-flags.ts");
-const flags = addServeFlags(new Command()).options.map((option) => option.name());
+const { SERVE_FLAG_GROUPS } = await import("../packages/server/src/flags/serve-flags.ts");
+const { APISERVER_FLAG_NAMES } = await import("../packages/server/src/flags/apiserver-flags.ts");
+const own = SERVE_FLAG_GROUPS.flatMap(([, rows]) => rows.map(([text]) => /--([\w-]+)/.exec(text)![1]!));
+const flags = [...own, ...APISERVER_FLAG_NAMES];
 todo.push(...unknownOptions(programs.apiserver, { flags, plugins: Object.keys(ADMISSION_PLUGINS) }));
 
 const { findIgnoredGates } = await import("./tidy/feature-gates.ts");

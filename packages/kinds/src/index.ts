@@ -1,5 +1,6 @@
 /** Built-in kinds by API group: validation, defaults, strategies, warnings, columns, conversion. */
 
+export { loadReleaseDifferences } from "@quorate/schema";
 export { policyWarnings } from "./admissionregistration/type-checking/policy-warnings.ts";
 export { applyDefaults } from "./apply-defaults.ts";
 export { nameClaimTemplates } from "./apps/strategy.ts";

@@ -10,7 +10,9 @@ import {
 import { kindEntryOf } from "./api-groups.ts";
 import { disabledFieldRules } from "./gates/disabled-fields.ts";
 
-/** The generic strategy, extended by the rules of the resource's kind and the validation tags of `version`. */
+/**
+ * The generic strategy, extended by the rules of the resource's kind and the validation tags of `version`.
+ */
 export function strategyFor(
   resource: StrategyResource,
   version?: VersionedType,

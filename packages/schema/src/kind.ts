@@ -4,7 +4,8 @@
  * once made.
  *
  * Example: `Deployment.spec.template.spec.containers` is a FieldTable
- *   { name: "containers", value: { type: "list", elem: { type: "struct", ref: "io.k8s.api.core.v1.Container" } },
+ *   { name: "containers", value: { type: "list", elem: { type: "struct", ref: "io.k8s.api.core.v1.Container"
+ * } },
  *     patchStrategy: ["merge"], patchMergeKey: "name", listType: "map", listMapKeys: ["name"], ... }
  */
 

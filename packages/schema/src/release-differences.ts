@@ -34,7 +34,9 @@ export interface ReleaseDifferences {
   readonly gatedRoles: Table<JsonObject | null>;
 }
 
-/** The differences of a release, by its minor version; undefined for the default release. Not to be changed. */
+/**
+ * The differences of a release, by its minor version; undefined for the default release. Not to be changed.
+ */
 export async function loadReleaseDifferences(minor: number): Promise<ReleaseDifferences | undefined> {
   return (await RELEASE_FILES[minor]?.())?.default as ReleaseDifferences | undefined;
 }

@@ -42,7 +42,9 @@ function isUnserved({ code, message, object }: Outcome): boolean {
   return code === 404 && /could not find the requested resource|page not found/.test(`${message ?? object}`);
 }
 
-/** Deviation: earlier releases validate an update twice and list its errors twice; Quorate lists them once. */
+/**
+ * Deviation: earlier releases validate an update twice and list its errors twice; Quorate lists them once.
+ */
 function withoutRepeats(outcome: Outcome): Outcome {
   const causes = outcome.causes && [
     ...new Map(outcome.causes.map((cause) => [cause.join(), cause])).values(),

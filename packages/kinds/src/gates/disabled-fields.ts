@@ -16,7 +16,9 @@ type Part = "object" | "status";
 
 type TaggedFields = ReleaseDifferences["gatedFields"];
 
-/** The rules of a kind for `RuleStrategy`; none if it has no gated fields. `more`: those of another release. */
+/**
+ * The rules of a kind for `RuleStrategy`; none if it has no gated fields. `more`: those of another release.
+ */
 export function disabledFieldRules({ group, kind }: StrategyResource, more: TaggedFields = {}): KindRules {
   const scope = group === "" ? kind : `${kind}.${group}`;
   if (![TAGGED_FIELDS, more, UNTAGGED_FIELDS, POD_SPEC_PATHS].some((table) => Object.hasOwn(table, scope)))

@@ -62,12 +62,13 @@ const RESTRICTED: Readonly<Record<string, RestrictedFlag>> = lookupTable({
   "insecure-port": { accepted: /^0$/, why: "there is no port without TLS; leave it out" },
 });
 
-const NAMES = [...Object.keys(IGNORED), ...Object.keys(RESTRICTED)];
+/** The names of these flags. */
+export const APISERVER_FLAG_NAMES = [...Object.keys(IGNORED), ...Object.keys(RESTRICTED)];
 
 /** Registers all of these flags, hidden from `--help`. */
 export function addApiserverFlags(command: Command): Command {
   const taken = new Set(command.options.map((option) => option.long));
-  for (const name of NAMES.filter((one) => !taken.has(`--${one}`))) {
+  for (const name of APISERVER_FLAG_NAMES.filter((one) => !taken.has(`--${one}`))) {
     const option = new Option(`--${name} [value]`).hideHelp();
     // All values of a repeated flag are checked.
     if (name in RESTRICTED)
@@ -84,7 +85,7 @@ export function whyIgnored(name: string): string {
 
 /** Those of these flags that were given, with their values. */
 export function givenApiserverFlags(given: Readonly<Record<string, unknown>>): [string, string][] {
-  return NAMES.flatMap((name) => {
+  return APISERVER_FLAG_NAMES.flatMap((name) => {
     const value = given[propertyOf(name)];
     return value === undefined ? [] : [[name, String(value)]];
   });

@@ -3,8 +3,8 @@
  * disabled kind stays registered: its objects remain, and the built-in controllers still use them.
  */
 import { type FeatureGateSettings, FeatureGates } from "@quorate/base/feature-gates";
-import { builtinSchema, isConvertible } from "@quorate/kinds";
-import { loadReleaseDifferences, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
+import { builtinSchema, isConvertible, loadReleaseDifferences } from "@quorate/kinds";
+import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 
 /** By `api/all`, `api/ga`, `api/beta`, `api/alpha`, `<group>/<version>[/<resource>]`. */
 export type RuntimeConfig = Readonly<Record<string, boolean>>;
@@ -46,7 +46,7 @@ export function isWanted(config: RuntimeConfig, resource: ResourceTable): boolea
 }
 
 /** What the configuration says of a resource by its name or its version's; undefined if nothing. */
-export function namedValue(config: RuntimeConfig, resource: ResourceTable): boolean | undefined {
+function namedValue(config: RuntimeConfig, resource: ResourceTable): boolean | undefined {
   const version = `${resource.group}/${resource.version}`;
   return config[`${version}/${resource.resource}`] ?? config[version];
 }

@@ -114,7 +114,9 @@ const RESTRICTED: readonly StandardCheck[] = [
   },
 ];
 
-/** All of a pod's violations of a level, in a fixed order; none for `privileged`. `newest` caps the version. */
+/**
+ * All of a pod's violations of a level, in a fixed order; none for `privileged`. `newest` caps the version.
+ */
 export function violationsOf(
   requested: LevelVersion,
   pod: PodUnderCheck,
