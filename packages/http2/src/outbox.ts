@@ -8,6 +8,7 @@
 import type { Socket } from "node:net";
 import { giveBlocks } from "./block-pool.ts";
 import { FrameWriter } from "./frame-writer.ts";
+import { TlsWriteSize } from "./tls-write-size.ts";
 
 const SOCKET_BYTES_MAX = 1024 * 1024;
 const CLOGGED_BYTES = 4 * 1024 * 1024;
@@ -17,6 +18,7 @@ export class Outbox {
   /** Write frames here, then call `flushSoon`. */
   readonly frames = new FrameWriter();
   readonly #socket: Socket;
+  readonly #writeSize: TlsWriteSize;
   #isScheduled = false;
   #isFull = false;
   #isClogged = false;
@@ -26,6 +28,7 @@ export class Outbox {
   /** `drained` is called once the socket has taken all. */
   constructor(socket: Socket, drained: () => void) {
     this.#socket = socket;
+    this.#writeSize = new TlsWriteSize(socket);
     socket.on("drain", () => {
       this.#isFull = false;
       if (this.#isClogged) this.#readOn();
@@ -55,7 +58,8 @@ export class Outbox {
   /** Sends the buffered frames. */
   flush(): void {
     const socket = this.#socket;
-    if (this.frames.length === 0) return;
+    const bytes = this.frames.length;
+    if (bytes === 0) return;
     const blocks = this.frames.take();
     if (!socket.writable) {
       giveBlocks(blocks);
@@ -65,9 +69,10 @@ export class Outbox {
       if (!error) giveBlocks(blocks);
     };
     let isTaken = true;
-    const last = blocks.length - 1;
+    const pieces = this.#writeSize.piecesOf(blocks, bytes);
+    const last = pieces.length - 1;
     if (last > 0) socket.cork();
-    for (let i = 0; i <= last; i++) isTaken = socket.write(blocks[i]!, i === last ? written : undefined);
+    for (let i = 0; i <= last; i++) isTaken = socket.write(pieces[i]!, i === last ? written : undefined);
     if (last > 0) socket.uncork();
     if (isTaken || socket.writableLength <= SOCKET_BYTES_MAX) return;
     this.#isFull = true;

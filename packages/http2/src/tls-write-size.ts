@@ -1,0 +1,82 @@
+/**
+ * Bounds the memory that Node's TLS keeps for writing. It encrypts each write into one buffer and frees that
+ * only with the connection: 5,000 kubelets that have each listed their pods once would hold a gigabyte.
+ *
+ * Bound: writes may grow these buffers to KEPT_BYTES_MAX in this thread. Beyond that a connection writes one
+ * TLS record at a time, unless it sends so much that its throughput matters more.
+ */
+import type { Socket } from "node:net";
+
+/** With its overhead this fits the buffer that every connection has. */
+const RECORD_BYTES = 16_000;
+const KEPT_BYTES_MAX = 96 << 20;
+/** A connection that would write this much in single records within this time is busy. */
+const BUSY = { bytes: 1 << 20, ms: 5_000 } as const;
+
+/** The bytes that the connections of a thread keep, and their limit. */
+export interface TlsBufferBudget {
+  keptBytes: number;
+  readonly bytesMax: number;
+}
+
+const threadBudget: TlsBufferBudget = { keptBytes: 0, bytesMax: KEPT_BYTES_MAX };
+
+/** Decides how large the writes of one connection are. */
+export class TlsWriteSize {
+  readonly #socket: Socket;
+  readonly #budget: TlsBufferBudget;
+  /** Writes up to this size need no more memory. */
+  #freeBytes: number;
+  #isBusy = false;
+  #isSplitting = false;
+  #splitBytes = 0;
+  #splitSinceMs = Number.NEGATIVE_INFINITY;
+
+  constructor(socket: Socket, budget = threadBudget) {
+    this.#socket = socket;
+    this.#budget = budget;
+    this.#freeBytes = "encrypted" in socket ? RECORD_BYTES : Number.POSITIVE_INFINITY;
+  }
+
+  /** The pieces in which to write `blocks`, which hold `bytes` together; mostly the blocks themselves. */
+  piecesOf(blocks: readonly Buffer[], bytes: number): readonly Buffer[] {
+    // Node joins writes that wait behind another one.
+    const joined = bytes + this.#socket.writableLength;
+    if (joined <= this.#freeBytes) return blocks;
+    const growth = joined - this.#freeBytes;
+    if (this.#budget.keptBytes + growth > this.#budget.bytesMax && !this.#becomesBusy(bytes)) {
+      this.#split(true);
+      return blocks.flatMap(recordsOf);
+    }
+    if (this.#freeBytes === RECORD_BYTES) this.#socket.once("close", () => this.#release());
+    this.#budget.keptBytes += growth;
+    this.#freeBytes = joined;
+    this.#split(false);
+    return blocks;
+  }
+
+  #becomesBusy(bytes: number): boolean {
+    const now = performance.now();
+    if (now - this.#splitSinceMs > BUSY.ms) [this.#splitSinceMs, this.#splitBytes] = [now, 0];
+    this.#splitBytes += bytes;
+    this.#isBusy ||= this.#splitBytes >= BUSY.bytes;
+    return this.#isBusy;
+  }
+
+  /** A Writable without `_writev` hands over one chunk at a time. */
+  #split(isSplitting: boolean): void {
+    if (isSplitting === this.#isSplitting) return;
+    this.#isSplitting = isSplitting;
+    this.#socket._writev = isSplitting ? undefined : Object.getPrototypeOf(this.#socket)._writev;
+  }
+
+  #release(): void {
+    this.#budget.keptBytes -= this.#freeBytes - RECORD_BYTES;
+  }
+}
+
+function recordsOf(block: Buffer): Buffer[] {
+  const records: Buffer[] = [];
+  for (let at = 0; at < block.length; at += RECORD_BYTES) records.push(block.subarray(at, at + RECORD_BYTES));
+  return records;
+}
