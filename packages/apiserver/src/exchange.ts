@@ -8,6 +8,7 @@ import type { AuditRecord } from "@quorate/audit";
 import type { UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
 import { type RequestStream, type ResponseSink, type SwitchedConnection, wireText } from "@quorate/http2";
+import type { Tally } from "@quorate/metrics";
 import { Pacer } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import { throttledConnection } from "./connection/throttled-connection.ts";
@@ -22,6 +23,15 @@ import { STAGE, StageTimes } from "./timing/stage-times.ts";
 const SWITCHED = 101;
 
 let made = 0;
+
+/** Completes a request whose response outlived its handler; `error` is present if that response failed. */
+export type ResponseEnded = (exchange: Exchange, outcome: { readonly error?: unknown }) => void;
+
+/** A response that goes on after its handler has returned. */
+export interface OpenResponse {
+  /** `ended` is called once, also if the response has ended already. */
+  whenEnded(ended: ResponseEnded): void;
+}
 
 /** A request with its response: created on arrival, done when the response is sent or the client has gone. */
 export class Exchange {
@@ -64,6 +74,8 @@ export class Exchange {
 
   /** API Priority and Fairness: the request's seats; absent if it is exempt. */
   ticket: FlowTicket | undefined;
+  /** Metrics: the gauge that counts it while it is open, if it is long-running. */
+  openGauge: Tally | undefined;
   /** Timing and tracing. */
   readonly timing: StageTimes;
   /** Graceful shutdown: ends a tunnel or log stream; absent for all other requests. */
@@ -76,6 +88,8 @@ export class Exchange {
   // The response.
   /** Sends status and headers: the request's own stream, unless a filter replaces it. */
   responder: Pick<RequestStream, "respond">;
+  /** Set by a handler that returns before its response ends: the filters finish only then. */
+  openResponse: OpenResponse | undefined;
   /** 0 until the response begins. */
   statusCode = 0;
   bytesSent = 0;

@@ -9,6 +9,7 @@ import { TypedEvent } from "./cache/cache-event.ts";
 import { type CursorStart, type HistoryPiece, ObjectCursor } from "./cache/object-cursor.ts";
 import { plainObject } from "./cache/plain-object.ts";
 import { readHistory } from "./cache/read-history.ts";
+import type { Scope } from "./cache/wake-list.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import { readPage } from "./read-page.ts";
 import type { ResourceBase } from "./resource-base.ts";
@@ -26,7 +27,8 @@ export class ObjectWatcher {
   readonly #base: ResourceBase;
   readonly #resource: ResourceTable;
   readonly #kind: Kind;
-  readonly #cursors = new Set<ObjectCursor>();
+  /** Each with the scope under which it is counted, if it is. */
+  readonly #cursors = new Map<ObjectCursor, Scope | undefined>();
   /** The newest bookmark, shared by watchers that request one at the same revision. */
   #bookmark: WatchEvent | undefined;
 
@@ -64,12 +66,12 @@ export class ObjectWatcher {
 
   /** Ends all watches with an ERROR event. */
   fail(error: unknown): void {
-    for (const cursor of this.#cursors) cursor.fail(error);
+    for (const cursor of this.#cursors.keys()) cursor.fail(error);
   }
 
   /** The cache was rebuilt. */
   displace(): void {
-    for (const cursor of this.#cursors) cursor.displace();
+    for (const cursor of this.#cursors.keys()) cursor.displace();
   }
 
   async #start(options: WatchOptions, selection: Selection): Promise<CursorStart> {
@@ -94,30 +96,37 @@ export class ObjectWatcher {
   }
 
   #open(start: CursorStart, selection: Selection, options: WatchOptions): ObjectCursor {
-    const { cache, feed, watchCounts } = this.#base;
+    const { cache, watchCounts } = this.#base;
     const { key, namespace, term, selects } = selection;
     const scope = key !== undefined ? { key } : { namespace, term };
     // A kubelet only sees its own node's pods, so its watch must not count for every pod.
     const isCounted = !options.fieldSelector?.exactValue("spec.nodeName");
     if (isCounted) watchCounts.opened(scope);
+    const isKeyEnough = key !== undefined && isOnlyByName(options);
     const cursor = new ObjectCursor(start, {
       cache,
       scope,
-      selects,
+      selects: isKeyEnough ? undefined : selects,
       allowBookmarks: options.allowBookmarks,
       onUnreadable: options.onUnreadable,
-      feedRevision: () => feed.revision,
-      bookmarkOf: (revision, initialEventsEnd) => this.#bookmarkOf(revision, initialEventsEnd),
-      readHistory: (revision) => this.#readHistory(revision),
-      onClose: (closed) => {
-        if (this.#cursors.delete(closed) && isCounted) watchCounts.closed(scope);
-      },
+      feedRevision: this.#feedRevision,
+      bookmarkOf: this.#bookmarkOf,
+      readHistory: this.#readHistory,
+      onClose: this.#onClose,
     });
-    this.#cursors.add(cursor);
+    this.#cursors.set(cursor, isCounted ? scope : undefined);
     return cursor;
   }
 
-  async #readHistory(revision: number): Promise<HistoryPiece> {
+  readonly #feedRevision = (): number => this.#base.feed.revision;
+
+  readonly #onClose = (cursor: ObjectCursor): void => {
+    const counted = this.#cursors.get(cursor);
+    this.#cursors.delete(cursor);
+    if (counted) this.#base.watchCounts.closed(counted);
+  };
+
+  readonly #readHistory = async (revision: number): Promise<HistoryPiece> => {
     const { kv, cache, freshness } = this.#base;
     for (let tries = 1; ; tries++) {
       try {
@@ -132,9 +141,9 @@ export class ObjectWatcher {
         await freshness.latest();
       }
     }
-  }
+  };
 
-  #bookmarkOf(revision: number, initialEventsEnd: boolean): WatchEvent {
+  readonly #bookmarkOf = (revision: number, initialEventsEnd: boolean): WatchEvent => {
     const isSame = this.#bookmark?.revision === revision && !initialEventsEnd;
     if (isSame) return this.#bookmark!;
     const { storage, kind } = this.#resource;
@@ -149,5 +158,10 @@ export class ObjectWatcher {
     const event = new TypedEvent("BOOKMARK", revision, plainObject(object, revision));
     if (!initialEventsEnd) this.#bookmark = event;
     return event;
-  }
+  };
+}
+
+/** Whether `metadata.name` is all that a watch with a key selects by. */
+function isOnlyByName({ fieldSelector, labelSelector }: WatchOptions): boolean {
+  return fieldSelector?.requirements.length === 1 && (labelSelector?.isEverything ?? true);
 }

@@ -1,5 +1,5 @@
 /** Runs a list of filters over a request. default-chain.ts has the list that the API server uses. */
-import type { Exchange } from "../exchange.ts";
+import type { Exchange, ResponseEnded } from "../exchange.ts";
 import type { Filter } from "./filter.ts";
 import type { PanicGuard } from "./panic-guard.ts";
 
@@ -33,8 +33,14 @@ export class HandlerChain {
     } catch (error) {
       this.#guard.handle(exchange, error);
     }
-    this.#finish(exchange, applied);
+    if (exchange.openResponse) exchange.openResponse.whenEnded(this.#finishOpen);
+    else this.#finish(exchange, applied);
   }
+
+  readonly #finishOpen: ResponseEnded = (exchange, outcome) => {
+    if ("error" in outcome) this.#guard.handle(exchange, outcome.error);
+    this.#finish(exchange, this.#filters.length);
+  };
 
   #finish(exchange: Exchange, applied: number): void {
     for (const { place, filter } of this.#finishers) {

@@ -14,7 +14,7 @@ const SWEEP_MS = 100;
 /** As kube-apiserver with --shutdown-send-retry-after. */
 const RETRY_AFTER_SECONDS = 5;
 
-/** Holds an exchange from its arrival until its handler has returned. */
+/** Holds an exchange from its arrival until it is finished. */
 export class InFlightFilter implements Filter {
   readonly #clock: Clock;
   readonly #exchanges = new PassingMap<Exchange>();

@@ -56,8 +56,6 @@ export class RequestMetrics {
   readonly #mutating: Tally;
   /** By resource. */
   readonly #kinds = new WeakMap<object, RequestChildren[]>();
-  /** The gauge that counts each open long-running request; its resource may be found only after it began. */
-  readonly #open = new WeakMap<Exchange, Tally>();
 
   constructor(registry: MetricsRegistry, clock: Clock) {
     this.#clock = clock;
@@ -105,14 +103,15 @@ export class RequestMetrics {
     const children = this.#childrenOf(exchange);
     children.open ??= this.#longRunning.child(children.labels);
     children.open.value++;
-    this.#open.set(exchange, children.open);
+    // Its resource, and so its labels, may be found only later.
+    exchange.openGauge = children.open;
   }
 
   ended(exchange: Exchange): void {
     const { timing } = exchange;
     const children = this.#childrenOf(exchange);
     const { labels, dryRun, byCode, terminatedByCode } = children;
-    (isLongRunning(exchange.info) ? this.#open.get(exchange)! : this.#inFlight(exchange)).value--;
+    (exchange.openGauge ?? this.#inFlight(exchange)).value--;
     const code = Math.max(exchange.statusCode, 0);
     let total = byCode.get(code);
     if (total === undefined) {

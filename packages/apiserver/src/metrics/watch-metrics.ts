@@ -8,7 +8,7 @@ import { SLI_BOUNDS } from "./request-metrics.ts";
 const SIZE_BOUNDS = [1024, 2048, 4096, 8192, 16384, 32768, 65536, 131072];
 
 /** The watch metrics of one resource. */
-class ResourceWatchMetrics {
+export class ResourceWatchMetrics {
   readonly #events: Tally;
   readonly #sizes: Distribution;
 

@@ -21,11 +21,9 @@ export interface WatchObserver {
   sent(events: number, bytes: number): void;
   /** Called once, when the cursor has no more events for the first time. */
   caughtUp(): void;
-  /** Of a watch list: called once, when the bookmark that ends its initial events has been sent. */
-  readonly initialEventsSent?: (() => void) | undefined;
-  closed(): void;
+  closed(watch: TrackedWatch): void;
   /** Instead of `closed`: an event could not be sent, and the response must be aborted. */
-  failed(error: unknown): void;
+  failed(watch: TrackedWatch, error: unknown): void;
 }
 
 /** Owns its cursor: closed with the stream. */
@@ -34,8 +32,6 @@ export class WatchWriter implements TrackedWatch {
   readonly #sink: ResponseSink;
   readonly #encode: FrameEncoder;
   readonly #observer: WatchObserver;
-  readonly #events: WatchEvent[] = [];
-  readonly #frames: Buffer[] = [];
   #isOver = false;
   #isCaughtUp = false;
   #initialEventsSent: (() => void) | undefined;
@@ -45,12 +41,13 @@ export class WatchWriter implements TrackedWatch {
     this.#sink = sink;
     this.#encode = encode;
     this.#observer = observer;
-    this.#initialEventsSent = observer.initialEventsSent;
     sink.on("drain", this.#pump);
     sink.on("close", this.#close);
   }
 
-  start(): void {
+  /** `initialEventsSent` is called once the bookmark that ends a watch list's initial events has been sent. */
+  start(initialEventsSent?: () => void): void {
+    this.#initialEventsSent = initialEventsSent;
     this.#pump();
   }
 
@@ -72,14 +69,14 @@ export class WatchWriter implements TrackedWatch {
       if (this.#isOver) return;
       this.#isOver = true;
       this.#watch.close();
-      this.#observer.failed(error);
+      this.#observer.failed(this, error);
     }
   };
 
   #sendReady(): void {
     // A stalled client: the drain of its sink comes back here.
     if (this.#isOver || this.#sink.writableNeedDrain) return;
-    const events = this.#events;
+    const events: WatchEvent[] = [];
     while (!this.#isOver) {
       const count = this.#watch.next(events, BATCH_EVENTS_MAX);
       let goesOn = true;
@@ -102,7 +99,7 @@ export class WatchWriter implements TrackedWatch {
 
   /** False where the client is to catch up first. */
   #send(events: readonly WatchEvent[]): boolean {
-    const frames = this.#frames;
+    const frames: Buffer[] = [];
     let bytes = 0;
     for (const event of events) {
       const frame = this.#encode(event);
@@ -114,7 +111,6 @@ export class WatchWriter implements TrackedWatch {
     else if (bytes <= JOINED_BYTES_MAX && !this.#sink.keepsWrites)
       goesOn = this.#sink.write(joinFrames(frames, bytes));
     else for (const frame of frames) goesOn = this.#sink.write(frame);
-    frames.length = 0;
     this.#observer.sent(events.length, bytes);
     if (this.#initialEventsSent !== undefined && events.some(({ type }) => type === "BOOKMARK")) {
       this.#initialEventsSent();
@@ -127,6 +123,6 @@ export class WatchWriter implements TrackedWatch {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#watch.close();
-    this.#observer.closed();
+    this.#observer.closed(this);
   };
 }

@@ -4,18 +4,23 @@ import type { ResponseSink } from "@quorate/http2";
 import { laggingWatch } from "../faults/lagging-watch.ts";
 import { scopeOf } from "../metrics/request-labels.ts";
 import { parseWatchOptions } from "../request/list-options.ts";
+import { RequestQuery } from "../request/request-query.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { canGzipShared } from "../response/gzip-shared.ts";
 import { GzipSink } from "../response/gzip-sink.ts";
 import { CONTENT_TYPES, type MediaType, WATCH_OFFER } from "../response/media-type.ts";
+import type { ResourceCodec } from "../response/resource-codec.ts";
 import { takesGzip } from "../response/send-chunks.ts";
 import { frameEncoder } from "../response/watch-frames.ts";
 import { openWebSocket, wantsWebSocket } from "../response/web-socket-sink.ts";
-import { type FrameEncoder, type WatchObserver, WatchWriter } from "./watch-writer.ts";
+import { OpenWatch } from "./open-watch.ts";
+import { type FrameEncoder, WatchWriter } from "./watch-writer.ts";
 
 const FRAME_LENGTH_BYTES = 4;
 
-/** Responds with events until the watch ends; resolves then. */
+const encoders = new WeakMap<ResourceCodec, Map<string, FrameEncoder>>();
+
+/** Responds with events until the watch ends; resolves once it is open. */
 export async function watchObjects(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const { representation } = api;
@@ -38,31 +43,35 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
     watch.close();
     return;
   }
-  const metrics = api.watchMetrics.of(request.resource);
-  await new Promise<void>((resolve, reject) => {
-    const frame = frameEncoder(api.schema, codec, media, () => representation.tableOptions(exchange, media));
-    const encode = isMessages ? messageEncoder(frame, media) : frame;
-    const observer: WatchObserver = {
-      sent: (events, bytes) => {
-        exchange.bytesSent += bytes;
-        metrics.sent(events, bytes);
-      },
-      caughtUp: () => exchange.ticket?.end(true),
-      initialEventsSent: isWatchList ? () => endInitialEvents(request, sink) : undefined,
-      closed: () => {
-        api.watches.remove(stream);
-        resolve();
-      },
-      failed: (error) => {
-        api.watches.remove(stream);
-        reject(error);
-      },
-    };
-    const stream = new WatchWriter(watch, sink, encode, observer);
-    api.watches.add(stream, lifeMs(request, parsed.timeoutSeconds), exchange.request.socket);
-    stream.start();
-    letOthersIn(request);
-  });
+  const frame = encoderOf(request, media);
+  const open = new OpenWatch(api, exchange, api.watchMetrics.of(request.resource));
+  const writer = new WatchWriter(watch, sink, isMessages ? messageEncoder(frame, media) : frame, open);
+  exchange.openResponse = open;
+  api.watches.add(writer, lifeMs(request, parsed.timeoutSeconds), exchange.request.socket);
+  writer.start(isWatchList ? () => endInitialEvents(request, sink) : undefined);
+  letOthersIn(request);
+  // The parsed query is a fifth of what an open watch would retain. Only Tables and metrics read it later.
+  if (media.form !== "Table" && !exchange.query.has("dryRun")) exchange.query = RequestQuery.empty;
+}
+
+/** Watches share their encoders, except those of Tables, which have state. */
+function encoderOf({ api, exchange, codec }: ResourceRequest, media: MediaType): FrameEncoder {
+  const { schema, representation } = api;
+  if (media.form === "Table") {
+    return frameEncoder(schema, codec, media, () => representation.tableOptions(exchange, media));
+  }
+  let known = encoders.get(codec);
+  if (known === undefined) {
+    known = new Map();
+    encoders.set(codec, known);
+  }
+  const key = `${media.encoding} ${media.form} ${media.metaVersion}`;
+  if (!known.has(key)) known.set(key, frameEncoder(schema, codec, media, noTable));
+  return known.get(key)!;
+}
+
+function noTable(): never {
+  throw new Error("only a watch of Tables has table options");
 }
 
 /** Sends the headers; a watch list is compressed if the client accepts gzip (WatchListCompression). */

@@ -212,14 +212,21 @@ export class ObjectCursor implements ObjectWatch, Waiter {
 
   /** An unreadable object ends the watch, unless the watcher skips such objects. */
   #isReadable(object: CachedObject): boolean {
-    return object.isReadable(this.#options.onUnreadable ?? this.#failUnreadable);
+    try {
+      object.requireReadable();
+      return true;
+    } catch (error) {
+      if (this.#options.onUnreadable) this.#options.onUnreadable(error);
+      else this.#failUnreadable(error);
+      return false;
+    }
   }
 
-  readonly #failUnreadable = (error: unknown): void => {
+  #failUnreadable(error: unknown): void {
     this.#initial = undefined;
     this.#past = NO_EVENTS;
     this.#failure = statusObject(error);
-  };
+  }
 
   #inScope(key: string): boolean {
     const { key: only, namespace } = this.#options.scope;
