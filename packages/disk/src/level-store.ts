@@ -270,11 +270,15 @@ export class LevelStore implements OrderedStore {
     { range, size, transient, once }: PageOptions & { readonly range: StoreRange; readonly size: number },
   ): AsyncGenerator<readonly Pair[]> {
     const [start, end] = [range.start, range.end].map((key) => key && asBuffer(key));
+    const read = (after: Buffer | undefined) =>
+      this.#alone(() => readPage(this.#database, { start, end, after }, size));
+    let ahead: ReturnType<typeof read> | undefined;
     try {
       for (;;) {
-        const part = await this.#alone(() =>
-          readPage(this.#database, { start, end, after: walk.after }, size),
-        );
+        const part = await (ahead ?? read(walk.after));
+        // A pass over a whole state reads the next page while this one is checked and used.
+        ahead = transient && !once && part.length > 0 ? read(part.at(-1)![0]) : undefined;
+        ahead?.catch(() => {});
         const shown = walk.pass(part.map(([key, sealed]): Pair => [key, this.#unseal(key, sealed)]));
         for (let at = 0; at < shown.length; at += size) yield shown.slice(at, at + size);
         // Measured: left to the garbage collector, the values of a large state are some 50 MB of holes

@@ -20,7 +20,8 @@ export function uncompressSnappy(input: Buffer): Buffer {
   };
   while (at < input.length) {
     const tag = input[at++]!;
-    const [kind, rest] = [tag & 3, tag >> 2];
+    const kind = tag & 3;
+    const rest = tag >> 2;
     if (kind === LITERAL) {
       const length = 1 + (rest < LONG_LITERAL ? rest : take(rest - LONG_LITERAL + 1));
       for (const end = at + length; at < end; ) output[filled++] = input[at++]!;

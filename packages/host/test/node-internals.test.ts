@@ -48,3 +48,19 @@ test("a heap that nears its limit is reported with the option that raises it, be
   t.is(status, 0);
   t.regex(stdout, /of its limit of 67 MiB.*NODE_OPTIONS=--max-old-space-size=134/);
 });
+
+test("while large caches load, their buffers cause few full collections", (t) => {
+  const code = `const { constants, PerformanceObserver } = await import("node:perf_hooks");
+    let full = 0;
+    new PerformanceObserver((list) => {
+      full += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length;
+    }).observe({ entryTypes: ["gc"] });
+    tested.tuneEngineForLoading();
+    const held = [];
+    while (held.push(Buffer.allocUnsafeSlow(1 << 20)) < 1200) await new Promise(setImmediate);
+    tested.tuneEngine("api");
+    console.log(full);`;
+  const { stdout, stderr } = run("tune-engine.ts", code);
+  t.is(stderr, "");
+  t.regex(stdout, /^[1-8]\n$/, "it takes about twenty without the flag");
+});

@@ -3,7 +3,7 @@
  * They are set once the server is ready, since code that was compiled under other settings is not reused.
  */
 import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from "node:perf_hooks";
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /** The V8 that they were measured on; others may not know them. */
 const V8_MAJOR = "13.";
@@ -26,10 +26,32 @@ const OLD_GROWTH_PERCENT = 60;
 /** A store's data is off-heap, and its heap is so small that V8 would collect it twice a second. */
 const SMALL_STORE = { growthPercent: 160, bytesMax: 80 << 20 };
 
+/**
+ * Without this flag V8 collects the whole heap after every 64 MB of new buffers: forty times while 150,000
+ * pods load. It does not stay set, since a serving member's garbage would then grow with its buffers.
+ */
+const LOADING = { flag: "external-memory-accounted-in-global-limit", fromBytes: 96 << 20 } as const;
+
 type Server = "api" | "store" | "arbiter";
+
+let endLoading: (() => void) | undefined;
+
+/** From the start until `tuneEngine`. It changes nothing unless the caches turn out to be large. */
+export function tuneEngineForLoading(): void {
+  if (!process.versions.v8.startsWith(V8_MAJOR)) return;
+  const observer = new PerformanceObserver(() => {
+    if (getHeapStatistics().external_memory < LOADING.fromBytes) return;
+    observer.disconnect();
+    setFlagsFromString(`--${LOADING.flag}`);
+    endLoading = () => setFlagsFromString(`--no-${LOADING.flag}`);
+  });
+  observer.observe({ entryTypes: ["gc"] });
+  endLoading = () => observer.disconnect();
+}
 
 /** Leaves a process alone that was started with a size for its young generation. */
 export function tuneEngine(server: Server): void {
+  endLoading?.();
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
   if (/semi.space/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
   if (server === "arbiter") {

@@ -6,7 +6,7 @@ import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { isClusterMember, reportToParent } from "@quorate/host/member-report";
 import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
-import { tuneEngine } from "@quorate/host/tune-engine";
+import { tuneEngine, tuneEngineForLoading } from "@quorate/host/tune-engine";
 import { checkApiserverFlags } from "@quorate/server/apiserver-flags";
 import { givenFlagsOf } from "@quorate/server/member-flags";
 import { addServeFlags, type ServeFlags } from "@quorate/server/serve-flags";
@@ -27,6 +27,7 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
   const log = openLog(flags.logLevel ?? levelOfVerbosity(flags.v ?? 0), options.name, options.logFormat);
   for (const warning of options.warnings) log.warn(warning);
   if (ignored.length > 0) log.warn({ flags: ignored }, "flags of kube-apiserver without effect here");
+  tuneEngineForLoading();
   warnOfFullHeap((message) => log.warn(message));
   const start = options.externalStore
     ? (await import("@quorate/server/start-external-member")).startExternalMember

@@ -9,6 +9,8 @@ import type { KeyValue, Kv, RangeResponse } from "@quorate/mvcc";
 
 /** Bound: the target size of a page in bytes, estimated from the previous page, and its maximum of keys. */
 const PAGE_BYTES = 256 << 10;
+/** Once this much has been read, pages are larger: a large store needs fewer round trips and counts. */
+const LARGE = { afterBytes: 64 << 20, pageBytes: 1 << 20 } as const;
 const PAGE_KEYS_MAX = 1_000;
 const FIRST_PAGE_KEYS = 64;
 
@@ -34,12 +36,17 @@ export async function* readPrefix(
   const read = (key: Uint8Array, limit: number): Promise<RangeResponse> =>
     kv.range({ key, rangeEnd, limit, revision, serializable: true });
   let next = read(from, FIRST_PAGE_KEYS);
+  let readBytes = 0;
   for (;;) {
     const { kvs, more, release } = await next;
     const last = kvs[kvs.length - 1];
     const isLast = !more || !last;
     if (!isLast) {
-      next = read(keyAfter(last), keysOfNext(kvs));
+      const bytes = bytesOf(kvs);
+      readBytes += bytes;
+      const wanted = readBytes < LARGE.afterBytes ? PAGE_BYTES : LARGE.pageBytes;
+      const keys = Math.min(PAGE_KEYS_MAX, Math.floor((wanted * kvs.length) / bytes));
+      next = read(keyAfter(last), Math.max(1, keys));
       // A reader that stops early ignores the prefetch's error.
       next.catch(() => {});
       // Lets the request be sent before this thread is busy.
@@ -55,8 +62,8 @@ function keyAfter({ key }: KeyValue): Buffer<ArrayBuffer> {
   return Buffer.concat([key, Buffer.from([0])]);
 }
 
-function keysOfNext(kvs: readonly KeyValue[]): number {
+function bytesOf(kvs: readonly KeyValue[]): number {
   let bytes = 0;
   for (const { key, value } of kvs) bytes += key.length + value.length;
-  return Math.max(1, Math.min(PAGE_KEYS_MAX, Math.floor((PAGE_BYTES * kvs.length) / bytes)));
+  return bytes;
 }

@@ -11,7 +11,7 @@ import { failureLine } from "@quorate/host/failure-line";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
 import { warnOfFullHeap } from "@quorate/host/heap-warning";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
-import { tuneEngine } from "@quorate/host/tune-engine";
+import { tuneEngine, tuneEngineForLoading } from "@quorate/host/tune-engine";
 import { MetricsRegistry } from "@quorate/metrics/registry";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
 import { type ApiServerHandle, openApiServer, openStores } from "../member/api-server.ts";
@@ -62,6 +62,7 @@ async function start(settings: WorkerSettings): Promise<void> {
   const { level, member, format } = settings.logging;
   logger = openLog(level, member, format).child({ worker: settings.number });
   const log: Log = (level, message, fields) => logger![level](fields ?? {}, message);
+  tuneEngineForLoading();
   warnOfFullHeap((message) => log("warn", message));
   const kv = await connectStore(settings.socket, log);
   const overrides = await Promise.all(
