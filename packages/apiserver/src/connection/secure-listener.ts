@@ -30,6 +30,7 @@ import type { ConnectionTimes } from "./connection-times.ts";
 import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
+import { ReconnectBurst } from "./reconnect-burst.ts";
 import type { ServingRules } from "./serving-rules.ts";
 import { StalledClients } from "./stalled-clients.ts";
 
@@ -46,6 +47,8 @@ const KEEP_ALIVE_MS = 30_000;
 const CHECK_EVERY_MS = 5_000;
 /** Bound: stream windows of unread request bodies that one connection may hold. */
 const WINDOWS_MAX = 1_000;
+/** Connections that may wait to be accepted: as many as the kernel allows, as in Go. Node's default is 511. */
+const BACKLOG = 65_535;
 const MEGABYTE = 1024 * 1024;
 const PLAIN_HTTP_RESPONSE =
   "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -74,7 +77,8 @@ export class SecureListener {
   ) {
     this.#rules = rules;
     this.#named = this.#namedOf(tls);
-    this.#http2 = this.#http2Options(limits, gatherRequests(handler));
+    const burst = new ReconnectBurst(handler);
+    this.#http2 = this.#http2Options(limits, gatherRequests(burst.request));
     const serveHttp1 = (request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void => {
       noteHttp1Request(request.socket);
       if (!isEnding(request.socket)) handler(new Http1Request(request, response, isWaiting));
@@ -103,6 +107,7 @@ export class SecureListener {
     server.on("checkContinue", (request, response) => serveHttp1(request, response, true));
     server.on("connection", (socket: Socket) => {
       times?.accepted(socket);
+      burst.accepted();
       this.#track(socket);
       clientConnections.admit(socket);
     });
@@ -134,7 +139,7 @@ export class SecureListener {
 
   /** Resolves with the port once it is open. */
   async listen(host: string, port: number): Promise<number> {
-    this.#server.listen({ port, host, ...(this.#rules.sharesPort && { reusePort: true }) });
+    this.#server.listen({ port, host, backlog: BACKLOG, ...(this.#rules.sharesPort && { reusePort: true }) });
     await once(this.#server, "listening");
     return (this.#server.address() as AddressInfo).port;
   }

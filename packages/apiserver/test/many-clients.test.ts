@@ -1,5 +1,7 @@
 import { ManualClock } from "@quorate/base";
+import type { RequestStream } from "@quorate/http2";
 import test from "ava";
+import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
 import { WatchTracker } from "../src/verbs/watch-tracker.ts";
 
 function tracked() {
@@ -42,4 +44,36 @@ test("more watches than one turn visits are all served, and one without a timeou
   t.deepEqual(new Set(many.map(({ seen }) => seen.join())), new Set(["bookmark 8,end 10"]));
   tracker.close();
   t.deepEqual(endless.seen, ["bookmark 60", "end 61"]);
+});
+
+test("while connections queue, lists and watches wait, for two seconds at most, and others don't", async (t) => {
+  const clock = new ManualClock();
+  const served: string[] = [];
+  const burst = new ReconnectBurst(({ url }) => served.push(url!), clock);
+  const send = (method: string, url: string, destroyed = false) =>
+    burst.request({ method, url, sink: { destroyed } } as unknown as RequestStream);
+  const turns = async (count: number, accepts: boolean) => {
+    for (let turn = 0; turn < count; turn++) {
+      if (accepts) burst.accepted();
+      await new Promise(setImmediate);
+    }
+  };
+  await turns(3, true);
+  send("GET", "/early?watch=1");
+  await turns(10, true);
+  send("GET", "/overdue?limit=500");
+  clock.advance(1_000);
+  for (let i = 0; i < 100; i++) send("GET", "/pods?a=b&watch=1");
+  send("GET", "/cancelled?watch=1", true);
+  send("PUT", "/lease?timeout=10s");
+  send("GET", "/node?timeout=10s");
+  await turns(3, true);
+  t.deepEqual(served.splice(0), ["/early?watch=1", "/lease?timeout=10s", "/node?timeout=10s"]);
+  clock.advance(1_000);
+  await turns(3, true);
+  t.deepEqual(served.splice(0), ["/overdue?limit=500"]);
+  await turns(1, false);
+  t.is(served.length, 32);
+  await turns(5, false);
+  t.deepEqual(served, Array(100).fill("/pods?a=b&watch=1"));
 });
