@@ -8,21 +8,32 @@ import type { LeaseId } from "./kv.ts";
 export const NEVER = Number.POSITIVE_INFINITY;
 
 /** A lease as all members know it. */
-export interface Lease {
+export class Lease {
   readonly id: LeaseId;
   readonly ttlSeconds: number;
   /** The remaining TTL at the last checkpoint; 0 if there was none since the last renewal. */
   remainingSeconds: number;
-  /** Keys as latin1 strings. */
-  readonly keys: Set<string>;
   /** Leader-local, not replicated (`LeaseExpiry`); stored here so that a renewal is one lookup. */
-  endsAt: number;
-  checkpointAt: number;
-  isCheckpointProposed: boolean;
+  endsAt = NEVER;
+  checkpointAt = NEVER;
+  isCheckpointProposed = false;
   /** The follower that forwarded its last renewal; 0n for none. */
-  renewedThrough: bigint;
+  renewedThrough = 0n;
   /** Renewals that came in time and wait for the majority or the log. */
-  waitingRenewals: number;
+  waitingRenewals = 0;
+  #keys: Set<string> | undefined;
+
+  constructor(id: LeaseId, ttlSeconds: number, remainingSeconds: number) {
+    this.id = id;
+    this.ttlSeconds = ttlSeconds;
+    this.remainingSeconds = remainingSeconds;
+  }
+
+  /** Keys as latin1 strings. Created on first use: an empty set is larger than the rest of a lease. */
+  get keys(): Set<string> {
+    this.#keys ??= new Set();
+    return this.#keys;
+  }
 }
 
 /** All leases by id. */
@@ -38,17 +49,7 @@ export class LeaseBook {
   }
 
   grant(id: LeaseId, ttlSeconds: number, remainingSeconds = 0): Lease {
-    const lease = {
-      id,
-      ttlSeconds,
-      remainingSeconds,
-      keys: new Set<string>(),
-      endsAt: NEVER,
-      checkpointAt: NEVER,
-      isCheckpointProposed: false,
-      renewedThrough: 0n,
-      waitingRenewals: 0,
-    };
+    const lease = new Lease(id, ttlSeconds, remainingSeconds);
     this.#leases.set(id, lease);
     return lease;
   }
