@@ -1,7 +1,14 @@
 /** `npm run scale -- envelope`: one filled member under steady load, against the SLOs; then kill -9. */
+import { readFile } from "node:fs/promises";
 import { MemorySampler } from "../memory-sampler.ts";
 import { correctnessFigures, diskBytes, judged, latencyOf } from "./limits.ts";
 import { killMembers, type Outcome, type ScaleRun } from "./scale-run.ts";
+
+/** Resident pages of mapped files, mostly LevelDB's tables, which the kernel can drop; NaN without /proc. */
+async function mappedBytes(pid: number): Promise<number> {
+  const status = await readFile(`/proc/${pid}/status`, "latin1").catch(() => "");
+  return Number(/^RssFile:\s*(\d+)/m.exec(status)?.[1]) * 1024;
+}
 
 /** Fails when a limit is missed, or a pod is gone after the restart. */
 export async function runEnvelope(run: ScaleRun): Promise<Outcome> {
@@ -20,6 +27,7 @@ export async function runEnvelope(run: ScaleRun): Promise<Outcome> {
     { name: "p99 of full lists, ms", value: latencyOf(steady.lists).p99, limit: 30_000 },
     { name: "longest stall of the probe, ms", value: latencyOf(steady.probes).max, limit: 250 },
     { name: "peak RSS, MB", value: memory.peakBytes / 1e6, limit: 3_000 },
+    { name: "mapped files within RSS at the end, MB", value: (await mappedBytes(target.pids[0]!)) / 1e6 },
     { name: "disk, MB", value: (await diskBytes(target.dataDirectory)) / 1e6 },
     { name: "CPU, cores", value: steady.cpuMs / 1000 / steady.seconds },
     ...correctnessFigures([steady], run.note),
