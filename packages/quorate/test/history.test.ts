@@ -88,3 +88,26 @@ test("changes are told by field, items of lists by their names", (t) => {
     ["n"],
   );
 });
+
+test("of two writes within a second, the second is attributed to the owner of the changed field", (t) => {
+  const condition = (type: string) => ({ "f:conditions": { [`k:{"type":"${type}"}`]: { "f:status": {} } } });
+  const managedFields = [
+    { manager: "user", time: "1", fieldsV1: { "f:spec": { "f:replicas": {} } } },
+    { manager: "a", time: "1", fieldsV1: { "f:status": { ".": {}, ...condition("A") } } },
+    { manager: "b", time: "1", fieldsV1: { "f:status": condition("B") } },
+  ];
+  const state = (replicas: number, status: string) => ({
+    metadata: { managedFields },
+    spec: { replicas },
+    status: {
+      conditions: [
+        { type: "A", status: "True" },
+        { type: "B", status },
+      ],
+    },
+  });
+  const managers = (after: ReturnType<typeof state>) =>
+    writersOf(state(1, "False"), after).map(({ manager }) => manager);
+  t.deepEqual(managers(state(1, "True")), ["b"]);
+  t.deepEqual(managers(state(2, "False")), ["user"]);
+});

@@ -26,6 +26,8 @@ interface Step {
 }
 
 const SHOWN_MAX = 120;
+/** As for a deletion, or a write that only removes fields. */
+const NO_WRITER = " (managedFields do not record by whom)";
 
 function parse(words: readonly string[]): readonly [resource: string, name: string] {
   const [resource = "", name = ""] = words.length === 1 ? words[0]!.split("/") : words;
@@ -72,7 +74,7 @@ async function stepsOf(states: readonly ObjectState[], { isComplete }: HistoryEn
 
 function render(steps: readonly Step[], { isComplete }: HistoryEnd, isCut: boolean): string {
   const lines = steps.flatMap(({ revision, event, writers, changes }) => [
-    `revision ${revision}  ${event}${writers.map(textOf).join(",")}`,
+    `revision ${revision}  ${event}${writers.map(textOf).join(",") || NO_WRITER}`,
     ...changes.map(({ path, before, after }) => `    ${path}: ${shown(before)} -> ${shown(after)}`),
   ]);
   if (steps[0]?.isLast) lines.unshift("It is deleted. Its last states:");
@@ -84,7 +86,7 @@ function render(steps: readonly Step[], { isComplete }: HistoryEnd, isCut: boole
 
 function textOf({ manager, operation, subresource, time }: Writer): string {
   const part = subresource === "" ? "" : `, ${subresource}`;
-  return ` by ${manager} (${operation}${part}) at ${time}`;
+  return ` by ${manager} (${operation}${part})${time === "" ? "" : ` at ${time}`}`;
 }
 
 function shown(value: JsonValue | undefined): string {

@@ -8,6 +8,7 @@ import {
   objectJson,
   objectsIn,
   ownField,
+  parseJson,
   stringIn,
 } from "@quorate/object";
 
@@ -37,14 +38,38 @@ export function changesOf(before: JsonObject, after: JsonObject): FieldChange[] 
   return out;
 }
 
-/** Entries that are new or have another time; none where the object has no managedFields. */
+/**
+ * The managedFields entries that are new or have another time. Times are whole seconds, and writes to the
+ * scale subresource have none, so failing that, the entries that own a changed field.
+ */
 export function writersOf(before: JsonObject | undefined, after: JsonObject): Writer[] {
   const entriesOf = (object: JsonObject | undefined) =>
     objectsIn(fieldOf(object, "metadata"), "managedFields");
   const known = new Set(entriesOf(before).map((entry) => objectJson(writerOf(entry))));
-  return entriesOf(after)
-    .map(writerOf)
-    .filter((writer) => !known.has(objectJson(writer)));
+  const entries = entriesOf(after);
+  const renewed = entries.map(writerOf).filter((writer) => !known.has(objectJson(writer)));
+  if (renewed.length > 0) return renewed;
+  return entries.filter((entry) => ownsChange(entry["fieldsV1"], before, after)).map(writerOf);
+}
+
+/** Whether a field in `fields`, a FieldsV1 set, differs between the two values. */
+function ownsChange(fields: JsonValue | undefined, before?: JsonValue, after?: JsonValue): boolean {
+  if (!isObject(fields) || jsonEqual(before, after)) return false;
+  const members = Object.entries(fields);
+  if (members.length === 0) return true;
+  return members.some(([key, below]) => ownsChange(below, memberOf(before, key), memberOf(after, key)));
+}
+
+/** What a FieldsV1 key selects: `f:` a field, `k:` a list item by its keys, `v:` one by its value. */
+function memberOf(value: JsonValue | undefined, key: string): JsonValue | undefined {
+  if (key.startsWith("f:")) return isObject(value) ? ownField(value, key.slice(2)) : undefined;
+  if (!Array.isArray(value) || !/^[kv]:/.test(key)) return undefined;
+  const wanted = parseJson(key.slice(2));
+  return value.find((item) =>
+    isObject(wanted) && isObject(item)
+      ? Object.entries(wanted).every(([name, one]) => jsonEqual(ownField(item, name), one))
+      : jsonEqual(item, wanted),
+  );
 }
 
 function writerOf(entry: unknown): Writer {
