@@ -92,7 +92,7 @@ export class ObjectCache {
     return [...(this.#state.byOwner.get(uid) ?? [])].map((one) => this.#state.objects.get(one)!);
   }
 
-  /** Records the result of a write made elsewhere, until the watch delivers it. */
+  /** Records the result of a write until the watch delivers it, unless the watch has reported a deletion. */
   expect(object: KubernetesObject): void {
     if (this.#state.objects.has(object.metadata.uid!)) this.#learn(object);
   }
@@ -119,20 +119,20 @@ export class ObjectCache {
   /** Sets annotations through the status subresource, which leaves the generation as it is. */
   async annotate(object: KubernetesObject, annotations: Record<string, string>): Promise<void> {
     const body = { metadata: { uid: object.metadata.uid, annotations } };
-    this.#learn(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, MERGE_PATCH));
+    this.expect(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, MERGE_PATCH));
   }
 
   /** A merge patch with a uid precondition. */
   async patch(object: KubernetesObject, change: Record<string, unknown>): Promise<void> {
     const { uid } = object.metadata;
     const metadata = { ...(change["metadata"] as object | undefined), uid };
-    this.#learn(await this.#api.call("PATCH", this.#path(object), { ...change, metadata }, MERGE_PATCH));
+    this.expect(await this.#api.call("PATCH", this.#path(object), { ...change, metadata }, MERGE_PATCH));
   }
 
   /** Lists of conditions are merged by type. A `resourceVersion` is a precondition. */
   async patchStatus(object: KubernetesObject, status: object, resourceVersion?: string): Promise<void> {
     const body = { metadata: { uid: object.metadata.uid, resourceVersion }, status };
-    this.#learn(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, STRATEGIC_PATCH));
+    this.expect(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, STRATEGIC_PATCH));
   }
 
   /** Does nothing if it is gone already. */
@@ -141,7 +141,7 @@ export class ObjectCache {
     const body = { preconditions: { uid }, propagationPolicy: "Background" };
     try {
       const left = await this.#api.call("DELETE", this.#path(object), body);
-      if (left.metadata.uid === uid && left.metadata.deletionTimestamp !== undefined) this.#learn(left);
+      if (left.metadata.uid === uid && left.metadata.deletionTimestamp !== undefined) this.expect(left);
       else this.#forget(uid!);
     } catch (error) {
       if (!(error instanceof ApiError) || (error.code !== 404 && error.code !== 409)) throw error;
