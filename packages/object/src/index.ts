@@ -36,6 +36,7 @@ export { ownershipAfterScale, scaleOwnership } from "./apply/scale-ownership.ts"
 export { parseFieldSet, sharedFieldSetText, shareFieldSet } from "./apply/shared-field-sets.ts";
 export { bindNamespace } from "./bind-namespace.ts";
 export { cloneObject } from "./clone-object.ts";
+export { envReferences, volumeReferences } from "./config-references.ts";
 export { type ContinueToken, decodeContinue, encodeContinue } from "./continue-token.ts";
 export { parseCronSchedule } from "./cron-schedule.ts";
 export { ERROR_CHARACTERS_MAX, ERRORS_MAX, errorTexts, MORE_ERRORS } from "./error-limit.ts";

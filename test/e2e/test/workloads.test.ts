@@ -98,3 +98,25 @@ test("what is not simulated gets a Warning, but not beside real controllers or w
     t.deepEqual(await warningOf(plane), [201, warning]);
   }
 });
+
+test("a chart's workload that needs a missing Secret gets a Warning with the command to create it", async (t) => {
+  const lines: string[] = [];
+  const objects = { apiVersion: "v1", kind: "Secret", metadata: { name: "present" } };
+  const plane = await startControlPlane({ nodes: 1, objects, log: (_level, line) => void lines.push(line) });
+  t.teardown(() => plane.stop());
+  const from = (name: string, optional = false) => ({
+    name,
+    valueFrom: { secretKeyRef: { name, key: "auth", optional } },
+  });
+  await plane.client.create({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "web", annotations: { "meta.helm.sh/release-name": "web" } },
+    spec: {
+      containers: [{ name: "c", image: "c", env: [from("present"), from("redis"), from("extra", true)] }],
+    },
+  });
+  t.deepEqual(lines.join("\n").match(/kubectl [\w =-]*/g), [
+    "kubectl -n default create secret generic redis --from-literal=auth=x",
+  ]);
+});

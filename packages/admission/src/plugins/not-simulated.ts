@@ -4,6 +4,8 @@
  */
 import type { Clock } from "@quorate/base";
 import {
+  addToGroup,
+  envReferences,
   fieldOf,
   hasField,
   type JsonObject,
@@ -11,8 +13,9 @@ import {
   objectIn,
   objectsIn,
   stringIn,
+  volumeReferences,
 } from "@quorate/object";
-import type { ObjectStores } from "@quorate/registry";
+import { ObjectLookup, type ObjectStores } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { isControllerManagerRunning } from "../controller-manager-lease.ts";
 
@@ -40,6 +43,22 @@ function jobSpecOf({ spec = {} }: KubernetesObject): JsonObject {
 function podSpecOf(object: KubernetesObject): JsonObject {
   const spec = jobSpecOf(object);
   return hasField(spec, "template") ? objectIn(objectIn(spec, "template"), "spec") : spec;
+}
+
+/** By a Secret's name, the keys that each reference to it needs. */
+type Secrets = ReadonlyMap<string, (readonly string[])[]>;
+const NO_SECRETS: Secrets = new Map();
+
+function secretsOf(object: KubernetesObject): Secrets {
+  const spec = podSpecOf(object);
+  const containers = [...objectsIn(spec, "initContainers"), ...objectsIn(spec, "containers")];
+  const secrets = new Map<string, (readonly string[])[]>();
+  for (const { kind, name, keys } of [...volumeReferences(spec), ...containers.flatMap(envReferences)]) {
+    // The names go into a command line, and no Secret can have a name or key with other characters.
+    const isPossible = [name, ...keys].every((word) => /^[\w.-]+$/.test(word));
+    if (kind === "Secret" && isPossible) addToGroup(secrets, name, keys);
+  }
+  return secrets;
 }
 
 function gap(subject: string, effect: string, resources: string, applies: Gap["applies"] = () => true): Gap {
@@ -195,11 +214,24 @@ export class NotSimulated implements AdmissionPlugin {
       ({ resources, applies }) =>
         resources.includes(resource.resource) && applies(object!) && !(oldObject && applies(oldObject)),
     );
-    if (gaps.length > 0) return this.#warn(request, gaps);
+    // Helm creates a chart's Secrets before its workloads: one that is missing now is left to a running image.
+    const isOfChart = object!.metadata.annotations?.["meta.helm.sh/release-name"] !== undefined;
+    const secrets = isOfChart && POD_OWNERS.includes(resource.resource) ? secretsOf(object!) : NO_SECRETS;
+    if (gaps.length > 0 || secrets.size > 0) return this.#warn(request, gaps, secrets);
   }
 
-  async #warn(request: AdmissionRequest, gaps: readonly Gap[]): Promise<void> {
+  async #warn(request: AdmissionRequest, gaps: readonly Gap[], secrets: Secrets): Promise<void> {
     if (await isControllerManagerRunning(this.#stores, this.#clock)) return;
     for (const { subject, effect } of gaps) request.warn(`not simulated: ${subject}: ${effect}`);
+    const objects = new ObjectLookup(this.#stores);
+    const { namespace = "", name: owner } = request.object!.metadata;
+    for (const [name, keys] of secrets) {
+      if ((await objects.find("", "secrets", namespace, name)) !== undefined) continue;
+      const literals = [...new Set(keys.flat())].map((key) => ` --from-literal=${key}=x`).join("");
+      request.warn(
+        `not simulated: no image runs that could create the Secret ${name}, for which the pods of ${owner} ` +
+          `wait. Run: kubectl -n ${namespace} create secret generic ${name}${literals}`,
+      );
+    }
   }
 }
