@@ -69,6 +69,20 @@ test("nothing has an install script, and LevelDB is there for every platform", a
     t.true(platforms.includes(one));
 });
 
+test("npm pack leaves the prepare script out of the tarball, and puts it back", async (t) => {
+  const folder = join(project.folder, "packing");
+  const original = await readFile(join(ROOT, "package.json"), "utf8");
+  await mkdir(folder);
+  await project.write("packing/package.json", original);
+  const after = (word: string) => {
+    spawnSync(process.execPath, [join(ROOT, "scripts/package/prepare-entry.mjs"), word], { cwd: folder });
+    return readFile(join(folder, "package.json"), "utf8");
+  };
+  t.truthy(JSON.parse(original).scripts.prepare);
+  t.is(JSON.parse(await after("hide")).scripts.prepare, undefined);
+  t.is(await after("restore"), original);
+});
+
 const isAll = process.env["TEST_ALL"] === "1";
 const succeeds = (command: string) => spawnSync(command, { shell: true }).status === 0;
 const hasPython = succeeds(
