@@ -9,6 +9,7 @@ import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request"
 import { parseJson } from "@quorate/object";
 import { suggestionFor } from "@quorate/server/suggestion";
 import { checkFields, type Fields, type Warn, warnOnStderr } from "./check-fields.ts";
+import { withJsonNames } from "./model-names.ts";
 import type { ObjectInput, Stored, StoredObject } from "./object-types.ts";
 import { type ObjectEvent, watchEvents } from "./watch-events.ts";
 
@@ -143,7 +144,7 @@ export class PlaneClient {
     subresource = "",
   ): Promise<Stored<T>> {
     const path = `${await this.#pathOf(of)}${subresource && `/${subresource}`}`;
-    return (await this.request("PATCH", path, change, MERGE_TYPE)) as Stored<T>;
+    return (await this.request("PATCH", path, withJsonNames(of, change), MERGE_TYPE)) as Stored<T>;
   }
 
   async get<T extends ObjectInput = StoredObject>(of: ObjectReference | ObjectInput): Promise<Stored<T>> {
@@ -220,7 +221,8 @@ export class PlaneClient {
     const place = await this.#placeOf(apiVersion, kind);
     const path = pathIn(place, metadata.namespace ?? "default");
     const name = isNamed ? `/${encodeURIComponent(metadata.name ?? "")}` : "";
-    return (await this.request(method, `${path}${name}${query}`, object, contentType)) as Stored<T>;
+    const body = withJsonNames({ apiVersion, kind }, object);
+    return (await this.request(method, `${path}${name}${query}`, body, contentType)) as Stored<T>;
   }
 
   /** Of a reference, or of a whole object. */

@@ -61,6 +61,23 @@ test.serial("the client follows a CRD that is created again with another scope",
   }
 });
 
+test.serial("fields that the models of client-node rename are sent with the API's names", async (t) => {
+  const properties = {
+    _default: { type: "array", items: { type: "string", _enum: ["a"] }, x_kubernetes_list_type: "set" },
+  };
+  const { spec, ...crd } = crdOf("Cluster");
+  const versions = [{ ...spec.versions[0], schema: { openAPIV3Schema: { type: "object", properties } } }];
+  const stored = await client.create({ ...crd, spec: { ...spec, versions } }, { fieldValidation: "Strict" });
+  t.deepEqual<unknown, unknown>(stored.spec.versions[0]?.schema.openAPIV3Schema.properties, {
+    _default: { type: "array", items: { type: "string", enum: ["a"] }, "x-kubernetes-list-type": "set" },
+  });
+  const ingress = [{ _from: [{ podSelector: {} }] }];
+  const type = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy" };
+  const policy = await client.create({ ...type, metadata: { name: "a" }, spec: { ingress } });
+  t.deepEqual<unknown, unknown>(policy.spec.ingress, [{ from: [{ podSelector: {} }] }]);
+  await plane.reset();
+});
+
 test.serial("mistakes in calls get a warning", async (t) => {
   await client.list("v1", "Pod", { labelSelecter: "a" } as never);
   await client.find({ apiVersion: "v1", kind: "Configmap", name: "a" });
