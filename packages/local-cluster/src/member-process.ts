@@ -49,6 +49,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
   #ended: Promise<void> = Promise.resolve();
   #state: ProcessState = "stopped";
   #failure: { readonly message: string; readonly code: string } | undefined;
+  #extraArgs: readonly string[] = [];
   #failedStarts = 0;
   #stopping = false;
   #startedAt = 0;
@@ -80,15 +81,17 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
     return this.#child?.pid;
   }
 
-  start(): void {
+  /** `extraArgs`: flags of `quorate serve` for this member alone, kept until a start names others. */
+  start(extraArgs = this.#extraArgs): void {
     if (this.#child) return;
+    this.#extraArgs = extraArgs;
     clearTimeout(this.#restartTimer);
     this.#stopping = false;
     this.#failure = undefined;
     this.#state = "starting";
     this.#startedAt = performance.now();
     const log = openLog(this.#options.logFile);
-    const child = spawn(process.execPath, [COMMAND, "serve", ...this.#options.args], {
+    const child = spawn(process.execPath, [COMMAND, "serve", ...this.#options.args, ...extraArgs], {
       stdio: ["ignore", log, log, "ipc"],
       // The cluster's process notifies systemd; its members do not.
       env: { ...process.env, [MEMBER_VARIABLE]: this.name, NOTIFY_SOCKET: undefined },

@@ -8,6 +8,7 @@ import { access } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { join, resolve } from "node:path";
 import { CodedError, ETCD_DEFAULTS } from "@quorate/base";
+import { KUBERNETES } from "@quorate/base/kubernetes-version";
 import {
   type ClusterCertificates,
   ensureClusterCertificates,
@@ -27,6 +28,7 @@ import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentica
 import { readBackupFlags } from "./backup-flags.ts";
 import { completeJoin, hostOf, httpsUrl, isWildcard, PEER_PORT } from "./complete-join.ts";
 import { ownAddresses } from "./default-route.ts";
+import { readRelease } from "./effective-version.ts";
 import { kubeletFilesOf } from "./kubelet-flags.ts";
 import { MEMBER_NAME } from "./member-name.ts";
 import { proxyClientOf } from "./proxy-flags.ts";
@@ -254,6 +256,12 @@ export async function completeFlags(
   const apiServer = await readApiServerSettings({ ...flags, advertiseAddress }, warn);
   const storeOverrides = await storeOverridesOf(flags, warn);
   const controllers = controllerSettingsOf(flags, advertiseAddress);
+  if (flags.kubernetesVersion && readRelease(flags.kubernetesVersion) < KUBERNETES.minor) {
+    warn(
+      "with --kubernetes-version, an update drops stored fields of later releases: " +
+        "to upgrade or roll back a cluster with data, use --emulated-version",
+    );
+  }
   if (flags.endpointReconcilerType === "master-count") {
     warn("--endpoint-reconciler-type=master-count is deprecated: lease is used instead");
   }

@@ -5,6 +5,9 @@ import type { ServeFlags } from "./serve-flags.ts";
 
 const SAME_ON_ALL_MEMBERS = [
   "--encryption-provider-config",
+  "--kubernetes-version",
+  "--emulated-version",
+  "--min-compatibility-version",
   "--etcd-prefix",
   "--etcd-servers-overrides",
   "--service-cluster-ip-range",

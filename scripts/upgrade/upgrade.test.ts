@@ -1,0 +1,66 @@
+/** The rolling upgrade on three API servers that share one store in memory; `npm run upgrade` uses processes. */
+import test from "ava";
+import { SystemClock, systemRandom } from "../../packages/base/src/index.ts";
+import { LocalKv } from "../../packages/mvcc/src/index.ts";
+import { readServedApi } from "../../packages/server/src/flags/read-served-api.ts";
+import { type RunningApi, serveApi } from "../../packages/server/src/member/serve-api.ts";
+import { PlaneClient } from "../../packages/testing/src/plane-client.ts";
+import { issuePlaneKeys } from "../../packages/testing/src/plane-keys.ts";
+import { upgradeAndRollBack } from "./upgrade-and-roll-back.ts";
+
+const FROM = Number(process.env["UPGRADE_FROM"] ?? 36);
+
+test(`three members go from 1.${FROM} to the next release and back, and lose nothing`, async (t) => {
+  const keys = await issuePlaneKeys(["127.0.0.1"], []);
+  const kv = await LocalKv.open({ clock: new SystemClock() });
+  const apis: RunningApi[] = [];
+  const clients: PlaneClient[] = [];
+  const listeners = new Set<() => void>();
+  let leader = 0;
+  const lead = (index: number): void => {
+    leader = index % 3;
+    for (const changed of listeners) changed();
+  };
+  const start = async (index: number, minor: number): Promise<void> => {
+    const api = await serveApi({
+      ...keys.settings,
+      ...(await readServedApi({ emulatedVersion: `1.${minor}` }, t.fail)),
+      ...{ kv, clock: new SystemClock(), random: systemRandom(), log: () => {}, namespaceSettleMs: 0 },
+      listen: { host: "127.0.0.1", port: 0 },
+      serviceRanges: "10.0.0.0/24",
+      leadership: {
+        get isLeader() {
+          return leader === index;
+        },
+        onChange: (changed) => {
+          listeners.add(changed);
+          return () => void listeners.delete(changed);
+        },
+      },
+    });
+    apis[index] = api;
+    await api.bootstrapped();
+    clients[index]?.close();
+    clients[index] = new PlaneClient(api.server.url, keys.authority.certificate, keys.admin);
+  };
+  // The servers' timers alone do not keep a process alive.
+  const keepAlive = setInterval(() => {}, 1_000);
+  t.teardown(async () => {
+    for (const client of clients) client.close();
+    await Promise.all(apis.map((api) => api.stop()));
+    await kv.close();
+    clearInterval(keepAlive);
+  });
+  for (const index of [0, 1, 2]) await start(index, FROM);
+  const members = {
+    clients,
+    restart: async (index: number, minor: number) => {
+      if (leader === index) lead(index + 1);
+      await apis[index]!.stop();
+      await start(index, minor);
+    },
+    // To a member of the other version.
+    killLeader: async () => lead(leader === 2 ? 0 : 2),
+  };
+  t.true((await upgradeAndRollBack(members, FROM, t.log)) >= 70);
+});
