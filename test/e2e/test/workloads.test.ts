@@ -99,7 +99,7 @@ test("what is not simulated gets a Warning, but not beside real controllers or w
   }
 });
 
-test("a chart's workload that needs a missing Secret gets a Warning with the command to create it", async (t) => {
+test("a chart's missing Secret gets a Warning with the command to create it", async (t) => {
   const lines: string[] = [];
   const objects = { apiVersion: "v1", kind: "Secret", metadata: { name: "present" } };
   const plane = await startControlPlane({ nodes: 1, objects, log: (_level, line) => void lines.push(line) });

@@ -214,7 +214,7 @@ export class NotSimulated implements AdmissionPlugin {
       ({ resources, applies }) =>
         resources.includes(resource.resource) && applies(object!) && !(oldObject && applies(oldObject)),
     );
-    // Helm creates a chart's Secrets before its workloads: one that is missing now is left to a running image.
+    // Helm creates a chart's Secrets before its workloads, so one that is missing now is not in the chart.
     const isOfChart = object!.metadata.annotations?.["meta.helm.sh/release-name"] !== undefined;
     const secrets = isOfChart && POD_OWNERS.includes(resource.resource) ? secretsOf(object!) : NO_SECRETS;
     if (gaps.length > 0 || secrets.size > 0) return this.#warn(request, gaps, secrets);
