@@ -1,4 +1,5 @@
 /** Three members: of Quorate, or of kube-apiserver and etcd. Both get the same flags, close to kubeadm's. */
+import { writeFile } from "node:fs/promises";
 import type { ServerChild } from "@quorate/bench/child";
 import { type CommandLine, waitFor } from "../rig/command.ts";
 import type { Programs } from "../rig/go-programs.ts";
@@ -79,6 +80,8 @@ async function commandsOf(machine: Machine, options: ControlPlaneOptions): Promi
 /** Starts a member on a machine. It gets ready only together with the others. */
 export async function startMember(machine: Machine, options: ControlPlaneOptions): Promise<Member> {
   const commands = await commandsOf(machine, options);
+  // Within the sandbox's share of the CPU: otherwise many tests at once starve the members of heartbeats.
+  await writeFile(`/sys/fs/cgroup/cpu/${machine.name}/cpu.shares`, "4096");
   let daemons: ServerChild[] = [];
   const member: Member = {
     name: machine.name,
