@@ -9,6 +9,7 @@
 import type { Result } from "./results.ts";
 
 const DELIMITER = "-".repeat(30);
+const FAILED_NODE = /\[(TOP-LEVEL|It|(Just)?(Before|After)Each|DeferCleanup[^\]]*)\]/g;
 const OUTCOME = /^(•|S)[^[]*(?:\[([A-Z]+)\] )?\[([\d.]+) seconds\]$/;
 
 /** Yields each of `tests` that ends, with its output. */
@@ -35,7 +36,7 @@ function findResult(
   const [, mark, problem, seconds] = OUTCOME.exec(head) ?? [];
   if (mark === undefined) return undefined;
   // Ginkgo marks the node that failed within the title, and appends the labels.
-  const name = `${squeeze(title.replace(/\[(TOP-LEVEL|It|(Just)?(Before|After)Each|DeferCleanup[^\]]*)\]/g, ""))} `;
+  const name = `${squeeze(title.replace(FAILED_NODE, ""))} `;
   const matches = tests.filter((test) => name.startsWith(`${squeeze(test)} `));
   const test = matches.sort((a, b) => b.length - a.length)[0];
   if (test === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** The results folder: a line in results.jsonl for each finished test, appended at once so runs can resume. */
+/** The results folder. Each test is appended to results.jsonl as it ends, so that a run can resume. */
 import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
