@@ -131,7 +131,7 @@ async function checkLaterObjects(client: PlaneClient, later: LaterObjects, isLat
   await client.get({ ...CONFIG_MAP, name: "dependent" });
 }
 
-/** The members run `from` at the start. Rejects at the first violation; resolves with the number of writes. */
+/** The members run `from` at the start. Rejects at a violation; resolves with the number of writes. */
 export async function upgradeAndRollBack(
   members: Members,
   from: number,

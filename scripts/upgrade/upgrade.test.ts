@@ -1,4 +1,4 @@
-/** The rolling upgrade on three API servers that share one store in memory; `npm run upgrade` uses processes. */
+/** The rolling upgrade on three API servers on one store in memory; `npm run upgrade` uses processes. */
 import test from "ava";
 import { SystemClock, systemRandom } from "../../packages/base/src/index.ts";
 import { LocalKv } from "../../packages/mvcc/src/index.ts";

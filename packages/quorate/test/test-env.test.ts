@@ -75,7 +75,8 @@ const USES_APIS = `
   const [ca, cert, key] = ["certificate-authority", "client-certificate", "client-key"].map((name) =>
     Buffer.from(field(name + "-data"), "base64"));
   const get = (path) => new Promise((done) => require("node:https").get(field("server") + path,
-    { ca, cert, key, agent: false, headers: { "user-agent": "suite/1" } }, (response) => done(response.resume())));
+    { ca, cert, key, agent: false, headers: { "user-agent": "suite/1" } },
+    (response) => done(response.resume())));
   const paths = ["/api/v1/endpoints", "/apis/extensions/v1beta1/ingresses", "/apis/example.com/v1/widgets",
     "/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies"];
   Promise.all(paths.map(get)).then(() => {
@@ -85,7 +86,7 @@ const USES_APIS = `
   });
 `;
 
-test("several versions: it goes on after a failure, stops at Ctrl-C, and reports results and APIs", async (t) => {
+test("several versions: it goes on after a failure, stops at Ctrl-C, and reports", async (t) => {
   const { code, out } = await run([
     "--kubernetes-version=1.35,1.37,1.34",
     "--",

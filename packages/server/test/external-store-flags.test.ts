@@ -74,7 +74,7 @@ test("addresses and files that can't be used are named with their flag before an
   await t.throwsAsync(open(["https://a:1"], "/none"), { message: /^--etcd-cafile \/none can't be read/ });
 });
 
-test("overrides are grouped by their servers; those without effect warn; Services stay with their IPs", async (t) => {
+test("overrides are grouped by servers, warn if without effect, and keep Services whole", async (t) => {
   const read = async (...etcdServersOverrides: string[]) => {
     const warnings: string[] = [];
     const flags = { etcdServers: ["http://main:1"], etcdServersOverrides };
@@ -98,7 +98,7 @@ test("overrides are grouped by their servers; those without effect warn; Service
   await t.notThrowsAsync(read("/services#http://a:1", "networking.k8s.io/ipaddresses#http://a:1"));
 });
 
-test("overridden resources live in their own store, encrypted, and the controllers work across stores", async (t) => {
+test("overridden resources are in their own store, and controllers work across stores", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-overrides-"));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
   const providers = [{ aesgcm: { keys: [{ name: "k", secret: Buffer.alloc(32, 1).toString("base64") }] } }];

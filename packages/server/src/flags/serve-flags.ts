@@ -260,7 +260,7 @@ const EXTERNAL_FLAGS: readonly FlagRow[] = [
   ["--etcd-servers <urls>", "endpoints of an external etcd, like https://10.0.0.1:2379", list],
   [
     "--etcd-servers-overrides <list>",
-    "other stores for built-in resources, also beside the built-in store: /events#https://a:2379;https://b:2379",
+    "other stores for built-in resources, like /events#https://a:2379;https://b:2379",
     sparseList,
   ],
   ["--etcd-cafile <file>", "CA bundle that verifies etcd"],
