@@ -1,4 +1,4 @@
-/** The lowest layer of the images: Debian's C and C++ libraries, from this machine's apt sources. No shell. */
+/** The images' base layer: Debian's C and C++ libraries, from this machine's apt sources. No shell. */
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Architecture } from "./runtime.ts";
@@ -55,6 +55,8 @@ export async function fillDebianBase(root: string, arch: Architecture, work: str
   }
   for (const directory of (await readdir(join(root, "usr/lib"))).filter((name) => name.endsWith("-gnu")))
     await rm(join(root, "usr/lib", directory, "gconv"), { recursive: true, force: true });
+  // Node complains if it is missing, and only the API server has the node's mounted there.
+  await mkdir(join(root, "etc/ssl/certs"), { recursive: true });
   for (const [path, text] of Object.entries(FILES)) await writeFile(join(root, path), text);
   return packages;
 }

@@ -22,6 +22,7 @@ export const EXECUTABLES = { quorate: [], "kube-apiserver": ["serve"], etcd: ["s
 interface LockedPackage {
   readonly version: string;
   readonly integrity?: string;
+  readonly optional?: boolean;
   readonly os?: readonly string[];
   readonly cpu?: readonly string[];
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -86,6 +87,10 @@ export async function assembleRuntime(target: string, arch: Architecture, work: 
   ];
   for (const path of dependenciesFor(cpu)) {
     const name = path.split("node_modules/").at(-1)!;
+    if (LOCKED[path]!.optional && LOCKED[path]!.integrity === undefined) {
+      process.stderr.write(`release: the optional ${name} is left out: package-lock.json has no checksum\n`);
+      continue;
+    }
     const installed = join(ROOT, path);
     const source = existsSync(installed) ? installed : await download(name, LOCKED[path]!, join(work, path));
     const filter = (file: string) => {

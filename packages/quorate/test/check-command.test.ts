@@ -63,7 +63,8 @@ test("etcd's flags are read from a systemd unit, and its data directory stays em
   await mkdir(data);
   const unit = `[Service]\n# etcd --old\nExecStart=/usr/bin/etcd --name "a b" --data-dir ${data} --auto-tls \\
     --listen-client-urls https://127.0.0.1:1 --advertise-client-urls https://127.0.0.1:1 \\
-    --max-wals=3 --nothing=1 --election-timeout=60000 --log-level loud --log-outputs=${data}/log\nRestart=always\n`;
+    --max-wals=3 --nothing=1 --election-timeout=60000 --log-level loud \\
+    --log-outputs=${data}/log\nRestart=always\n`;
   t.deepEqual(await findingsOf(await write("etcd.service", unit)), [
     "--election-timeout rejected",
     "--log-level rejected",

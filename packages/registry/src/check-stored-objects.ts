@@ -1,4 +1,4 @@
-/** Reads every stored object as the watch cache does, and reports those that can't be read. Writes nothing. */
+/** Reads every stored object as the watch cache does, and reports those that can't be read. */
 import { BytePool, messageOf } from "@quorate/base";
 import { CompiledCrd, hasCondition } from "@quorate/crd";
 import type { KeyValue, Kv } from "@quorate/mvcc";
