@@ -1,0 +1,71 @@
+/** The order of the page's steps, and what must hold after each. */
+import { strictEqual } from "node:assert";
+import { note } from "../rig/command.ts";
+import { type KubeadmNode, RIG_CONFIGURATION } from "./kubeadm-node.ts";
+import { Workload } from "./workload.ts";
+
+/** For a loaded machine. */
+const TIMEOUTS = "timeouts: {kubernetesAPICall: 5m, controlPlaneComponentHealthCheck: 8m}";
+
+type Nodes = readonly KubeadmNode[];
+
+async function onAll(nodes: Nodes, step: string): Promise<void> {
+  note(`${step} on ${nodes.map(({ machine }) => machine.name).join(", ")}`);
+  await Promise.all(nodes.map((node) => node.step(step)));
+}
+
+async function requireServers(nodes: Nodes, isQuorate: boolean): Promise<void> {
+  for (const node of nodes) {
+    for (const pod of ["kube-apiserver", "etcd"] as const)
+      strictEqual(await node.runsQuorate(pod), isQuorate, `${pod} on ${node.machine.name} is the wrong one`);
+  }
+}
+
+async function createCluster(nodes: Nodes): Promise<Workload> {
+  const [first, ...others] = nodes as [KubeadmNode, ...Nodes];
+  await first.step("configure");
+  await first.shell(`sed -i '/^patches:/a ${TIMEOUTS}' kubeadm.yaml; echo "$MORE" >> kubeadm.yaml`, {
+    MORE: RIG_CONFIGURATION,
+  });
+  await onAll([first], "init");
+  const JOIN = (await first.step("invite")).trim().split("\n").at(-1)!;
+  for (const node of others) {
+    note(`join on ${node.machine.name}`);
+    await node.step("join", { JOIN });
+  }
+  note("starting the workload");
+  return Workload.start(nodes);
+}
+
+/** kubeadm creates a cluster on Quorate's images. */
+export async function newCluster(nodes: Nodes): Promise<void> {
+  await onAll(nodes, "install");
+  await onAll(nodes, "patches");
+  const workload = await createCluster(nodes);
+  await requireServers(nodes, true);
+  await workload.exercise(nodes.at(-1)!, "new");
+}
+
+/** kubeadm creates a cluster on kube-apiserver and etcd, which is moved to Quorate and back. */
+export async function moveAndBack(nodes: Nodes): Promise<void> {
+  const first = nodes[0]!;
+  const workload = await createCluster(nodes);
+  await requireServers(nodes, false);
+  for (const step of ["install", "patches", "check"]) await onAll(nodes, step);
+  for (const node of nodes) {
+    await onAll([node], "move-apiserver");
+    await workload.verify(node, `moved-${node.machine.name}`);
+  }
+  for (const step of ["stop-etcd", "start-store"]) await onAll(nodes, step);
+  await requireServers(nodes, true);
+  await workload.exercise(first, "on-quorate");
+  await workload.verify(first, "moved-store");
+  note("moved to Quorate");
+
+  await onAll(nodes, "stop-apiserver");
+  await onAll([first], "snapshot");
+  for (const step of ["restore", "start-originals"]) await onAll(nodes, step);
+  await requireServers(nodes, false);
+  await workload.exercise(first, "back");
+  await workload.verify(first, "moved-back");
+}
