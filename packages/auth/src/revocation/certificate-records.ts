@@ -12,7 +12,10 @@ export const CERTIFICATE_RECORDS = {
   issued: "quorate-issued-certificates",
   revoked: "quorate-revoked-certificates",
   key: "certificates.json",
-  /** Responds with `{ revision }`: the resourceVersion of the revocations that the member enforces. */
+  /**
+   * Responds with `{ revision, storeCas }`: the resourceVersion of the revocations that the member enforces,
+   * and by flag the CA bundles of its etcd and peer ports, which don't.
+   */
   statusPath: "/quorate/revocations",
 } as const;
 

@@ -289,13 +289,18 @@ export async function completeFlags(
   const hasDefaultPeerUrl =
     !flags.initialCluster && !flags.initialAdvertisePeerUrls && !given.includes("--listen-peer-urls");
   const address = hosts.includes(advertiseAddress) ? advertiseAddress : hosts[0];
+  const etcdClients = etcdClientsOf(flags, peerTls);
+  const storeCaFiles = {
+    ...(etcdClients && { "--trusted-ca-file": etcdClients.tls.caFile }),
+    ...(isSecurePeer && peerTls && { "--peer-trusted-ca-file": peerTls.caFile }),
+  };
   return {
     name: flags.name,
     dataDirectory,
     kubeconfigFile,
     logFormat: flags.loggingFormat,
     warnings,
-    apiServer: { ...apiServer, access: { ...apiServer.access, authentication } },
+    apiServer: { ...apiServer, access: { ...apiServer.access, authentication }, storeCaFiles },
     controllers,
     files: credentialFilesOf(flags, made),
     tokenIssuer,
@@ -318,7 +323,7 @@ export async function completeFlags(
       electionMs: flags.electionTimeout ?? ETCD_DEFAULTS.electionMs,
       isElectionMeasured: flags.electionTimeout === undefined,
     },
-    etcdClients: etcdClientsOf(flags, peerTls),
+    etcdClients,
     snapshotCount: flags.snapshotCount,
     backup: readBackupFlags(flags),
     quotaBytes: flags.quotaBackendBytes || undefined,

@@ -50,6 +50,8 @@ export interface ApiServerSettings extends ServedApi {
   readonly deprecatedApiLog?: string | undefined;
   /** The live page. */
   readonly servesPage?: boolean;
+  /** The CA bundles of the member's etcd and peer ports, by flag. These ports ignore revocations. */
+  readonly storeCaFiles?: Readonly<Record<string, string>>;
 }
 
 /** The type forces every setting to be listed, so a new one always reaches the workers. */
@@ -79,6 +81,7 @@ const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   limits: true,
   deprecatedApiLog: true,
   servesPage: true,
+  storeCaFiles: true,
 };
 
 /** Picks the settings, which can be sent to another process, out of a larger object. */

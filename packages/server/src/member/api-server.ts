@@ -29,6 +29,7 @@ import {
 import { CERTIFICATE_RECORDS } from "@quorate/auth/certificate-records";
 import type { Clock, Log, Random } from "@quorate/base";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
+import { readPem } from "@quorate/cluster-pki/read-pem";
 import type { RunningEncryption } from "@quorate/encryption";
 import type { builtinSchema } from "@quorate/kinds";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
@@ -200,7 +201,13 @@ export async function openApiServer(
   const revocationStatus: HostEndpoint = {
     method: "get",
     path: CERTIFICATE_RECORDS.statusPath,
-    serve: () => ({ type: "application/json", body: JSON.stringify({ revision: revocations.revision }) }),
+    serve: async () => {
+      const storeCas: Record<string, string> = {};
+      for (const [flag, file] of Object.entries(settings.storeCaFiles ?? {})) {
+        storeCas[flag] = await readPem(file, flag);
+      }
+      return { type: "application/json", body: JSON.stringify({ revision: revocations.revision, storeCas }) };
+    },
   };
   const server = await startApiServer({
     listen: settings.listen,

@@ -6,7 +6,7 @@ import { KUBELET_CLIENT } from "@quorate/auth/kubelet-client";
 import { CodedError, messageOf } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
 import { type FoundCluster, withClient } from "@quorate/client/find-cluster";
-import { numberIn } from "@quorate/object";
+import { numberIn, objectIn } from "@quorate/object";
 import { queryMembers } from "../query-members.ts";
 import { certificatesIn, readCertificateFile, recordOf } from "./certificate-files.ts";
 import {
@@ -125,6 +125,7 @@ export async function revoke(
     revocation,
   ]);
   const problems = await untilEnforced(cluster, revision);
+  const openPorts = await findOpenPorts(cluster, chain ?? certificatesIn(await clientCaOf(client)));
   const count = known.filter((one) => one.user === user && one.serial !== undefined).length;
   const lines = [
     serial === undefined
@@ -135,8 +136,27 @@ export async function revoke(
     ...(problems.length > 0
       ? problems
       : [`Enforced by ${cluster.members.map(({ name }) => name).join(", ")}.`]),
+    ...openPorts,
   ];
-  return { lines, isEnforced: problems.length === 0 };
+  return { lines, isEnforced: problems.length === 0 && openPorts.length === 0 };
+}
+
+/** A warning for each port of the store that trusts one of these certificates or CAs. */
+async function findOpenPorts(cluster: FoundCluster, chain: readonly X509Certificate[]): Promise<string[]> {
+  const { signal } = new AbortController();
+  const responses = await queryMembers(cluster, CERTIFICATE_RECORDS.statusPath, signal);
+  const isIssuer = ({ publicKey }: X509Certificate) =>
+    chain.some((one) => one.publicKey.equals(publicKey) || one.verify(publicKey));
+  return responses.flatMap(({ name, response }) =>
+    Object.entries(objectIn(response, "storeCas"))
+      .filter(([, bundle]) => certificatesIn(String(bundle)).some(isIssuer))
+      .map(
+        ([flag]) =>
+          `Warning: the ${flag.startsWith("--peer") ? "peer" : "etcd"} port of ${name} ignores revocations ` +
+          `and trusts the same CA, so the user can still read and write all data there: give ${flag} ` +
+          "a CA of its own.",
+      ),
+  );
 }
 
 /** Lifts the revocation of one certificate, or all revocations of a user. Resolves with a report. */
