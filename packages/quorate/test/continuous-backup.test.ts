@@ -22,7 +22,7 @@ const bytes = (text: string) => Buffer.from(text);
 const HOUR_MS = 3_600_000;
 
 async function until(holds: () => unknown): Promise<void> {
-  for (const end = Date.now() + 30_000; !(await holds()); await pause(5)) {
+  for (const end = Date.now() + 90_000; !(await holds()); await pause(5)) {
     if (Date.now() > end) throw new Error(`never: ${holds}`);
   }
 }

@@ -1,10 +1,15 @@
-import { rm } from "node:fs/promises";
+import { glob, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import test from "ava";
 import { clientTools } from "./support/client-tools.ts";
 import { freeBasePort } from "./support/free-ports.ts";
-import { commandsOf, Terminal } from "./support/procedure.ts";
+import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
+
+async function backedUpUntil(folder: string): Promise<number> {
+  const [head] = await Array.fromAsync(glob(join(folder, "backups/*/head.json")));
+  return head ? JSON.parse(await readFile(head, "utf8")).until : 0;
+}
 
 test("the procedures for continuous backup restore a deleted object after all disks are lost", async (t) => {
   const [serve, status, verify] = await commandsOf("operations.md", "Back up continuously");
@@ -20,14 +25,18 @@ test("the procedures for continuous backup restore a deleted object after all di
   await pause(2);
   await terminal.run(`${kubectl} delete configmap shop`);
   t.regex((await terminal.run(status!)).stdout, /^Backup to \S+backups: /m);
+  // A member that stops waits only 2 s for its last upload.
+  while ((await backedUpUntil(terminal.folder)) <= Date.parse(time)) await pause(50);
   await cluster.end();
   t.regex((await terminal.run(verify!)).stdout, /segments, intact\n {2}restored up to/);
   await rm(join(terminal.folder, ".quorate"), { recursive: true });
 
   t.regex((await terminal.run(list!)).stdout, /^TIMELINE .*\n\d{8}T/);
-  const interrupted = terminal.start(`${restore!.replace("$TIME", time)} ${here}`);
-  await interrupted.until((line) => line.startsWith("Restoring ["));
-  await interrupted.end("SIGKILL");
+  if (IS_LONG) {
+    const interrupted = terminal.start(`${restore!.replace("$TIME", time)} ${here}`);
+    await interrupted.until((line) => line.startsWith("Restoring ["));
+    await interrupted.end("SIGKILL");
+  }
   t.regex((await terminal.run(`TIME=${time}; ${restore} ${here}`)).stderr, /Restoring \[#+\] 100%/);
   await terminal.start(serveAgain!).until((line) => line.includes("Quorate is ready"));
   t.is((await terminal.run(`${kubectl} get configmap shop -o name`)).stdout, "configmap/shop\n");

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
 import test from "ava";
 import { freeBasePort } from "./support/free-ports.ts";
-import { commandsOf, Terminal } from "./support/procedure.ts";
+import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
 
 /** With the data directory in the test's folder. */
 async function procedure(heading: string): Promise<string[]> {
@@ -25,8 +25,7 @@ function fetchText(port: number, path: string, tls: object): Promise<string> {
 }
 
 test("the procedures join a member and an arbiter, and rotate the CAs under requests", async (t) => {
-  t.timeout(300_000);
-  const base = await freeBasePort(6);
+  const base = await freeBasePort(7);
   const peer = (n: number) => `--listen-peer-urls https://127.0.0.1:${base + 3 + n}`;
   const here = (n: number) => `--bind-address 127.0.0.1 --secure-port ${base + n} ${peer(n)}`;
   const terminal = await Terminal.open(t);
@@ -34,27 +33,42 @@ test("the procedures join a member and an arbiter, and rotate the CAs under requ
   const rejected = (line: string, message: RegExp) => t.throwsAsync(terminal.run(line), { message });
 
   const [serve, invite] = await procedure("Join a member");
-  const first = terminal.start(`${serve} ${here(0)} --service-cluster-ip-range 10.9.0.0/24`);
+  const etcd = `--listen-client-urls https://127.0.0.1:${base + 6} --trusted-ca-file m1/pki/ca.crt`;
+  const first = terminal.start(`${serve} ${here(0)} ${etcd} --service-cluster-ip-range 10.9.0.0/24`);
   await first.until(says("ready to serve"));
+  // The etcd port trusts the users' CA here, and ignores revocations.
+  await rejected(
+    "quorate user revoke jane --kubeconfig m1/kubeconfig",
+    /Enforced by \S+\nWarning: the etcd port.*\n$/,
+  );
   const joinLine = await printed(invite!);
-  await rejected(`${joinLine} ${here(1)}`, /runs with --service-cluster-ip-range.*stays valid/);
-  const joining = terminal.start(`${joinLine} ${here(1)} --service-cluster-ip-range 10.9.0.0/24`);
-  await first.until(says("has joined as a learner"));
-  await joining.end("SIGKILL");
+  if (IS_LONG) {
+    await rejected(`${joinLine} ${here(1)}`, /runs with --service-cluster-ip-range.*stays valid/);
+    const joining = terminal.start(`${joinLine} ${here(1)} --service-cluster-ip-range 10.9.0.0/24`);
+    await first.until(says("has joined as a learner"));
+    await joining.end("SIGKILL");
+  }
   const second = terminal.start(`${joinLine} ${here(1)} --service-cluster-ip-range 10.9.0.0/24`);
   await second.until(says("ready to serve"));
+  // The cluster takes one learner at a time.
+  await second.until(says("votes from now on"));
 
   const [inviteArbiter, list] = await procedure("Two machines and an arbiter");
   const arbiterLine = `${await printed(inviteArbiter!)} ${peer(2)}`;
-  const expired = await printed(`${inviteArbiter} --ttl 1ms`);
-  await rejected(`${expired} ${peer(2)}`, /token expired/);
+  if (IS_LONG) {
+    const expired = await printed(`${inviteArbiter} --ttl 1ms`);
+    await rejected(`${expired} ${peer(2)}`, /token expired/);
+    await rejected(
+      arbiterLine.replace(/[0-9a-f]{64}/, "0".repeat(64)),
+      /not the one that the join token pins/,
+    );
+  }
   await rejected(arbiterLine.replace(/\.[0-9a-f]{32}\./, `.${"0".repeat(32)}.`), /token is wrong/);
-  await rejected(arbiterLine.replace(/[0-9a-f]{64}/, "0".repeat(64)), /not the one that the join token pins/);
   await rejected(`${joinLine} --arbiter --data-dir other ${peer(2)}`, /already used, for member m2/);
   const arbiter = terminal.start(arbiterLine);
   await arbiter.until(says("votes from now on"));
   t.regex(await printed(list!), /arbiter +started +voter \(arbiter\)/);
-  await rejected("quorate member move-leader arbiter --data-dir m1", /is an arbiter/);
+  if (IS_LONG) await rejected("quorate member move-leader arbiter --data-dir m1", /is an arbiter/);
 
   // A session of the join protocol, which needs no certificate, does not open the peer port when resumed.
   const anonymous = { host: "127.0.0.1", port: base + 3, rejectUnauthorized: false };
@@ -81,10 +95,10 @@ test("the procedures join a member and an arbiter, and rotate the CAs under requ
     const running = terminal.run(phase).finally(() => (isRunning = false));
     for (let turn = 0; isRunning; turn++) {
       t.regex(await fetchText(base + (turn % 2), path, tls), /^200 /, phase);
-      await pause(50);
+      await pause(200);
     }
     await running;
-    if (phase.includes(" start "))
+    if (IS_LONG && phase.includes(" start "))
       await rejected(phase.replace("start", "finish"), /rotate-ca switch" first/);
   }
   const renewed = await credentials();
@@ -92,8 +106,10 @@ test("the procedures join a member and an arbiter, and rotate the CAs under requ
   t.regex(await fetchText(base + 1, path, { ...old, ca: renewed.ca }), /^401 /);
   while ((await published(renewed)) !== renewed.ca) await pause(50);
 
-  // A restart needs no token, and new peer connections use the new CA.
   await Promise.all([first.end("SIGKILL"), second.end("SIGKILL")]);
+  if (!IS_LONG) return void (await arbiter.end("SIGKILL"));
+
+  // A restart needs no token, and new peer connections use the new CA.
   const again = `quorate serve --data-dir m2.quorate --secure-port ${base + 1} --bind-address 127.0.0.1`;
   const alone = terminal.start(`${again} --service-cluster-ip-range 10.9.0.0/24`);
   await alone.until(says("ready to serve"));

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import test from "ava";
 import { clientTools } from "./support/client-tools.ts";
 import { freeBasePort } from "./support/free-ports.ts";
-import { commandsOf, Terminal } from "./support/procedure.ts";
+import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
 
 const CRD = {
   apiVersion: "apiextensions.k8s.io/v1",
@@ -24,7 +24,6 @@ const ENCRYPTION = {
 };
 
 test("the procedures undo the deletion of a Helm release, and revoke a user's certificates", async (t) => {
-  t.timeout(600_000);
   const tools = await clientTools();
   const terminal = await Terminal.open(t);
   const write = (file: string, value: unknown) =>
@@ -52,12 +51,14 @@ test("the procedures undo the deletion of a Helm release, and revoke a user's ce
   await run(`${kubectl} delete namespace/shop crd/widgets.example.com`);
   const [plan, undo] = await commandsOf("operations.md", "Undo a deletion");
   t.regex(await run(plan!), /create deployment\/web\n.*Dry run/s);
-  const interrupted = terminal.start(undo!);
-  await interrupted.until((line) => line.includes("secret/") && line.endsWith("created"));
-  await interrupted.end("SIGKILL");
+  if (IS_LONG) {
+    const interrupted = terminal.start(undo!);
+    await interrupted.until((line) => line.includes("secret/") && line.endsWith("created"));
+    await interrupted.end("SIGKILL");
+  }
   await run(undo!);
   t.is(await run(`${kubectl} get widgets -o name`), "widget.example.com/w\n");
-  await run(`${helm} upgrade web chart --set greeting=bye,replicas=4`);
+  if (IS_LONG) await run(`${helm} upgrade web chart --set greeting=bye,replicas=4`);
 
   await run(`${helm} uninstall web --wait`);
   const fromBackup = (attempts: number): Promise<string> =>
@@ -66,8 +67,8 @@ test("the procedures undo the deletion of a Helm release, and revoke a user's ce
       if (attempts > 1 && error.message.includes("has no deletion")) return fromBackup(attempts - 1);
       throw error;
     });
-  await fromBackup(10);
-  t.regex(await run(`${helm} list`), /web\s+shop\s+2\s+.*\sdeployed/);
+  await fromBackup(30);
+  t.regex(await run(`${helm} list`), new RegExp(`web\\s+shop\\s+${IS_LONG ? 2 : 1}\\s+.*\\sdeployed`));
   t.is(await run(`${kubectl} get widgets -o name`), "widget.example.com/w\n");
 
   const [list, revoke, add] = await commandsOf("operations.md", "Revoke a user's certificates");
@@ -76,6 +77,7 @@ test("the procedures undo the deletion of a Helm release, and revoke a user's ce
   t.regex(await run(list!), /^jane +dev +[\dA-F]+ .* valid$/m);
   t.regex(await run(revoke!), /Enforced by m1/);
   await t.throwsAsync(run(whoami), { message: /Unauthorized/ });
+  if (!IS_LONG) return;
   await run(add!);
   t.regex(await run(whoami), /jane/);
 });

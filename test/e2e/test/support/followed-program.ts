@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 
-const LIMIT_MS = 60_000;
+const LIMIT_MS = 150_000;
 
 export class FollowedProgram {
   readonly lines: string[] = [];

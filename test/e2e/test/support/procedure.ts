@@ -9,6 +9,12 @@ import { type ProgramResult, runProgram } from "./run-program.ts";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const COMMAND = join(ROOT, "packages/quorate/bin/quorate.mjs");
+/** Generous, since other tests share the machine. */
+const COMMAND_MS = 150_000;
+const PROCEDURE_MS = 600_000;
+
+/** Whether the tests also run their long variants: interruptions, and more kinds of mistakes. */
+export const IS_LONG = process.env["TEST_ALL"] === "1";
 
 /** The commands under a heading of `docs/<page>`, up to the next heading. Throws if there is none. */
 export async function commandsOf(page: string, heading: string): Promise<string[]> {
@@ -34,6 +40,7 @@ export class Terminal {
 
   /** `environment` has the variables that the procedure uses. */
   static async open(t: ExecutionContext, environment: Record<string, string> = {}): Promise<Terminal> {
+    t.timeout(PROCEDURE_MS);
     const folder = await mkdtemp(join(tmpdir(), "quorate-procedure-"));
     t.teardown(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
     const bin = join(folder, ".bin");
@@ -46,7 +53,8 @@ export class Terminal {
 
   /** Runs a line to its end; rejects with its output if it fails. */
   async run(line: string): Promise<ProgramResult> {
-    const result = await runProgram("sh", this.#args(line), { environment: this.#environment });
+    const options = { environment: this.#environment, timeoutMs: COMMAND_MS };
+    const result = await runProgram("sh", this.#args(line), options);
     if (result.code !== 0) throw new Error(`${line}: exit ${result.code}\n${result.stdout}${result.stderr}`);
     return result;
   }
