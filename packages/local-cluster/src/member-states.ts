@@ -29,7 +29,8 @@ async function readState(name: string, server: ApiEndpoint): Promise<MemberState
   try {
     const [ready, metrics] = await Promise.all([
       client.request({ path: "/readyz?verbose" }),
-      client.request({ path: "/metrics" }),
+      // They take longer than the probe on a busy member, and don't decide whether it is ready.
+      client.request({ path: "/metrics" }).catch(() => ({ text: "" })),
     ]);
     const isReady = ready.status === 200;
     const failing = ready.text.split("\n").find((line) => line.startsWith("[-]"));

@@ -1,3 +1,9 @@
+import { once } from "node:events";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import type { FoundCluster } from "@quorate/client/find-cluster";
+import { issueCa } from "@quorate/cluster-pki/ca";
+import { readMemberStates } from "@quorate/local-cluster/member-states";
 import { PeerAdmin } from "@quorate/store-server/peer-admin";
 import test from "ava";
 import { findMember, renderMembers } from "../src/commands/member-command.ts";
@@ -50,4 +56,16 @@ test("where no member answers, every URL is named with its reason", async (t) =>
   const admin = new PeerAdmin({ peerUrls: ["http://127.0.0.1:1", "http://127.0.0.1:2"], tls: undefined });
   const error = await t.throwsAsync(admin.members(), { code: "UNAVAILABLE" });
   t.regex(error.message, /127\.0\.0\.1:1.*127\.0\.0\.1:2/);
+});
+
+test("a member whose /metrics fail is ready if /readyz says so", async (t) => {
+  const { certificate: cert, key } = await issueCa("member");
+  const server = createServer({ cert, key }, ({ url }, response) =>
+    url === "/metrics" ? response.destroy() : response.end("ok"),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => void server.close());
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const cluster = { endpoint: { url, skipsVerification: true }, members: [{ name: "m1", url }] };
+  t.like(await readMemberStates(cluster as unknown as FoundCluster), [{ isReady: true, problem: undefined }]);
 });

@@ -127,8 +127,9 @@ async function showStatus(flags: StatusFlags, command: Command): Promise<void> {
     const members = completeStatus(await admin.status(), apiServers);
     await printOutput(members, output, () => renderStatus(members) + renderBackup(members));
     // A member that responds without a problem has a leader.
-    if (!members.some(({ role, problem }) => role !== "unknown" && problem === undefined))
-      throw new CodedError("UNHEALTHY", UNHEALTHY);
+    if (members.some(({ role, problem }) => role !== "unknown" && problem === undefined)) return;
+    const hasLeader = members.some(({ role }) => role === "leader");
+    throw new CodedError("UNHEALTHY", hasLeader ? "no member is ready: see the column PROBLEM" : UNHEALTHY);
   } finally {
     admin.close();
   }
