@@ -1,6 +1,9 @@
+import { PassThrough } from "node:stream";
+import { TLSSocket } from "node:tls";
 import { ManualClock } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
 import test from "ava";
+import { dropAlpnOffer } from "../src/connection/drop-alpn-offer.ts";
 import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
 import { WatchTracker } from "../src/verbs/watch-tracker.ts";
 
@@ -76,4 +79,10 @@ test("while connections queue, lists and watches wait, for two seconds at most, 
   t.is(served.length, 32);
   await turns(5, false);
   t.deepEqual(served, Array(100).fill("/pods?a=b&watch=1"));
+});
+
+test("Node keeps a socket's copy of the ALPN protocols where it is dropped", (t) => {
+  const socket = new TLSSocket(new PassThrough() as never, { isServer: true, ALPNProtocols: ["h2"] });
+  t.deepEqual([dropAlpnOffer(socket), dropAlpnOffer(socket)], [true, false]);
+  socket.destroy();
 });

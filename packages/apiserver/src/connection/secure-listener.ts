@@ -27,6 +27,7 @@ import {
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Limits } from "../limits.ts";
 import type { ConnectionTimes } from "./connection-times.ts";
+import { dropAlpnOffer } from "./drop-alpn-offer.ts";
 import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
@@ -120,6 +121,7 @@ export class SecureListener {
     server.removeAllListeners("secureConnection");
     server.on("secureConnection", (socket: TLSSocket) => {
       times?.secured(socket);
+      dropAlpnOffer(socket);
       if (socket.alpnProtocol === "h2") {
         const connection = new H2Connection(socket, this.#http2);
         this.#connections.add(connection);
