@@ -49,7 +49,7 @@ test("more watches than one turn visits are all served, and one without a timeou
   t.deepEqual(endless.seen, ["bookmark 60", "end 61"]);
 });
 
-test("while connections queue, lists and watches wait, for two seconds at most, and others don't", async (t) => {
+test("while connections queue, lists and watches wait, for two seconds at most", async (t) => {
   const clock = new ManualClock();
   const served: string[] = [];
   const burst = new ReconnectBurst(({ url }) => served.push(url!), clock);

@@ -29,7 +29,7 @@ test("a limit is shared out as docs/limits.md says", (t) => {
   t.like(shareOutDescriptors(Infinity), { clientsMax: Infinity, peersMax: 1_024 });
 });
 
-test("busy connections stay and further ones are rejected, with a warning before and one line after", async (t) => {
+test("busy connections stay and further ones are rejected, with a warning beforehand", async (t) => {
   const { descriptors, budget } = budgets();
   const lines: string[] = [];
   budget.logTo((line) => lines.push(line));

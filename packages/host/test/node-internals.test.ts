@@ -37,7 +37,7 @@ test("HeapProfiler.collectGarbage collects", (t) => {
   t.deepEqual(run("give-back-memory.ts", code), { stdout: "undefined", stderr: "" });
 });
 
-test("a heap that nears its limit is reported with the option that raises it, before the process ends", (t) => {
+test("a heap that nears its limit is reported with the option that raises it", (t) => {
   const module = JSON.stringify(new URL("../src/process/heap-warning.ts", import.meta.url).href);
   const script = `const { warnOfFullHeap } = await import(${module});
     warnOfFullHeap((message) => { console.log(message); process.exit(0); });
@@ -53,7 +53,8 @@ test("while large caches load, their buffers cause few full collections", (t) =>
   const code = `const { constants, PerformanceObserver } = await import("node:perf_hooks");
     let full = 0;
     new PerformanceObserver((list) => {
-      full += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length;
+      for (const { detail } of list.getEntries())
+        if (detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR) full++;
     }).observe({ entryTypes: ["gc"] });
     tested.tuneEngineForLoading();
     const held = [];

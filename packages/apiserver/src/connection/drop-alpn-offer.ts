@@ -1,6 +1,6 @@
 /**
- * Node copies a server's ALPN protocols for each socket into its shared buffer pool, and keeps the copy. Those
- * twelve bytes can retain a slab of 64 KiB for as long as the connection lasts.
+ * Node copies a server's ALPN protocols for each socket into its shared buffer pool, and keeps the copy.
+ * Those twelve bytes can retain a slab of 64 KiB for as long as the connection lasts.
  */
 import type { TLSSocket } from "node:tls";
 

@@ -45,7 +45,7 @@ export class WatchWriter implements TrackedWatch {
     sink.on("close", this.#close);
   }
 
-  /** `initialEventsSent` is called once the bookmark that ends a watch list's initial events has been sent. */
+  /** `initialEventsSent` is called after the bookmark that ends a watch list's initial events. */
   start(initialEventsSent?: () => void): void {
     this.#initialEventsSent = initialEventsSent;
     this.#pump();
