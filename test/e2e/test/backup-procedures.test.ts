@@ -1,4 +1,5 @@
-import { glob, readFile, rm } from "node:fs/promises";
+import { globSync } from "node:fs";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import test from "ava";
@@ -7,7 +8,7 @@ import { freeBasePort } from "./support/free-ports.ts";
 import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
 
 async function backedUpUntil(folder: string): Promise<number> {
-  const [head] = await Array.fromAsync(glob(join(folder, "backups/*/head.json")));
+  const [head] = globSync(join(folder, "backups/*/head.json"));
   return head ? JSON.parse(await readFile(head, "utf8")).until : 0;
 }
 
