@@ -16,6 +16,7 @@ const SKIPPED_FOLDERS = new Set([
   "results",
   ".git",
   ".turbo",
+  ".test-groups",
   ".quorate",
 ]);
 const TEXT =

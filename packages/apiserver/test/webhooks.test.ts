@@ -146,7 +146,7 @@ const FAULTS: Readonly<Record<string, [judge: (socket: { destroy(): void }) => J
   garbled: [() => ({ ...patching(), patch: "bm90IGpzb24=" }), /undecodable patch in webhook response/],
 };
 
-test("failing webhooks under load: nothing half admitted, nothing that hangs or is left open", async (t) => {
+test.serial("failing webhooks under load: nothing is half admitted, hangs or is left open", async (t) => {
   const { admin } = t.context;
   const hooks = await hooksOf(t);
   for (const [name, [judge]] of Object.entries(FAULTS)) {

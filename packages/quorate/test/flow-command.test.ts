@@ -58,7 +58,7 @@ function listed(atMs: number, ms: number): string {
   });
 }
 
-test("it shows levels, their seats, and who takes them up", async (t) => {
+test.serial("it shows levels, their seats, and who takes them up", async (t) => {
   const { code, stdout } = await runCommand(["flow", t.context.kubeconfig]);
   t.is(code, 0);
   t.regex(stdout, /^LEVEL +SEATS +OWN +RUNNING/);

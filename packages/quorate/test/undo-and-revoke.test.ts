@@ -107,7 +107,7 @@ test("claims get their retained volumes, Jobs new selectors, Services free addre
   t.deepEqual((spec as { claimRef: unknown }).claimRef, { namespace: "shop", name: "a" });
 });
 
-test("a revoked certificate loses its watches and is rejected until an administrator lifts that", async (t) => {
+test("a revoked certificate loses its watches and is rejected until it is unrevoked", async (t) => {
   const [first, second, editor] = [await userOf("jane"), await userOf("jane"), await userOf("editor")];
   const roleRef = { kind: "ClusterRole", name: "cluster-admin" };
   const binding = { metadata: { name: "jane" }, roleRef, subjects: [{ kind: "User", name: "jane" }] };

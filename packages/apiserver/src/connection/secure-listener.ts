@@ -48,7 +48,7 @@ const KEEP_ALIVE_MS = 30_000;
 const CHECK_EVERY_MS = 5_000;
 /** Bound: stream windows of unread request bodies that one connection may hold. */
 const WINDOWS_MAX = 1_000;
-/** Connections that wait to be accepted: as many as the kernel allows, as in Go. Node's default is 511. */
+/** Connections that wait to be accepted: the kernel's limit, as in Go. Node's default is 511. */
 const BACKLOG = 65_535;
 const MEGABYTE = 1024 * 1024;
 const PLAIN_HTTP_RESPONSE =

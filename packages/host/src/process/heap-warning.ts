@@ -10,7 +10,7 @@ const WARNING_SHARE = 0.7;
 const WARN_EVERY_MS = 600_000;
 
 /** The warning for a heap that has just been collected; undefined while it has room. */
-export function findHeapWarning(usedBytes: number, limitBytes: number): string | undefined {
+function findHeapWarning(usedBytes: number, limitBytes: number): string | undefined {
   if (usedBytes < limitBytes * WARNING_SHARE) return undefined;
   const [used, limit] = [Math.round(usedBytes / 2 ** 20), Math.round(limitBytes / 2 ** 20)];
   return (

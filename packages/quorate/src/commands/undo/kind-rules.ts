@@ -75,7 +75,7 @@ export function reasonToSkip({ resource, object }: Item): string | undefined {
 }
 
 /** A copy without the fields that the server sets. */
-export function withoutServerFields(past: KubernetesObject): KubernetesObject {
+function withoutServerFields(past: KubernetesObject): KubernetesObject {
   const object = cloneJson(past as unknown as JsonObject);
   for (const field of SERVER_FIELDS) delete objectIn(object, "metadata")[field];
   return object as unknown as KubernetesObject;
