@@ -6,7 +6,8 @@ import type { ReleaseSource } from "../../../bench/src/targets/release-source.ts
 const RULES = [
   [
     "k8s.io/kubernetes",
-    "pkg/{apis/*/validation/*,apis/*/v*/defaults,api/*/*,registry/**/strategy,printers/internalversion/printers}.go",
+    "pkg/{apis/*/validation/*,apis/*/v*/defaults,api/*/*," +
+      "registry/**/strategy,printers/internalversion/printers}.go",
   ],
   ["k8s.io/kubernetes", "{plugin/pkg/admission/**/*,plugin/pkg/auth/authorizer/node/*}.go"],
   ["k8s.io/apiextensions-apiserver", "pkg/{apis/apiextensions/validation/*,registry/*/strategy}.go"],

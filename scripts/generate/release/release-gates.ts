@@ -78,7 +78,8 @@ export function writeGateTables(base: ReleaseGates, others: readonly ReleaseGate
   const all = [base, ...others];
   const names = [...new Set(all.flatMap(({ specs }) => [...specs.keys()]))].sort();
   writeSource("base", "feature-gates.ts", [
-    "/** Stages in the default release, oldest first: minor version, stage, default, locked, least compatible minor. */",
+    "/** Stages in the default release, oldest first: minor version, " +
+      "stage, default, locked, least compatible minor. */",
     "export const GATE_SPECS = {",
     ...names.map((name) => `  ${name}: ${specsText(base.specs.get(name) ?? [])},`),
     "} as const;",
@@ -96,7 +97,8 @@ export function writeGateTables(base: ReleaseGates, others: readonly ReleaseGate
   const isConsulted = (name: string) =>
     all.some((one) => one.consulted.has(name) && one.settable.includes(name));
   writeSource("server", "api-server-gates.ts", [
-    "/** The gates that kube-apiserver's own code consults, except those that are locked in every release. */",
+    "/** The gates that kube-apiserver's own code consults, " +
+      "except those that are locked in every release. */",
     "export const API_SERVER_GATES = [",
     ...names.filter(isConsulted).map((name) => `  "${name}",`),
     "] as const;",

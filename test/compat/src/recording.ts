@@ -41,7 +41,8 @@ function readLines(folder: string, file: CaseFile): string[] {
 }
 
 function fixFor(folder: string, file: CaseFile): string {
-  return `run "npm run compat -- record ${isDifferences(folder) ? `--release ${basename(folder)} ` : ""}${file.name}"`;
+  const release = isDifferences(folder) ? `--release ${basename(folder)} ` : "";
+  return `run "npm run compat -- record ${release}${file.name}"`;
 }
 
 function isDifferences(folder: string): boolean {
