@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { noticeOf, SEPARATOR } from "../package/notices.mjs";
 import { run } from "./tar.ts";
@@ -36,10 +36,10 @@ const LOCKED: Record<string, LockedPackage> = JSON.parse(
 /** Quorate's. */
 export const VERSION: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).version;
 
-/** Sources, local builds, and nested packages, which the lock file lists on their own. */
-const UNUSED = /^(build|deps|test|node_modules)(\/|$)|\.(cc|cpp|h|gyp|ts)$|musl/;
-/** The C++ libraries that are linked into classic-level. */
-const LINKED = { LevelDB: "deps/leveldb/leveldb-1.20/LICENSE", Snappy: "deps/snappy/snappy/COPYING" };
+/** Of `dist`: declarations, source maps, builds for musl, and what the notices repeat. */
+const UNUSED = /\.(d\.c?ts|map|musl\.node)$|THIRD-PARTY-NOTICES/;
+/** The C++ libraries in `dist/prebuilds`. */
+const LINKED = { LevelDB: "LICENSE-leveldb.txt", Snappy: "LICENSE-snappy.txt" };
 
 /** The lock file's paths of the package's dependencies on Linux with glibc. */
 function dependenciesFor(cpu: string): string[] {
@@ -78,8 +78,11 @@ export async function assembleRuntime(target: string, arch: Architecture, work: 
   const { version } = LOCKED["node_modules/node"]!;
   const node = await download(`node-linux-${cpu}`, { version }, join(work, "node"));
   await cp(join(node, "bin/node"), join(target, "node"));
-  const isCode = (path: string) => !/\.(d\.c?ts|map)$|THIRD-PARTY-NOTICES/.test(path);
-  await cp(join(ROOT, "dist"), join(target, "dist"), { recursive: true, filter: isCode });
+  const filter = (path: string) => {
+    const platform = /\/dist\/prebuilds\/(?!LICENSE)([^/]+)/.exec(path)?.[1];
+    return !UNUSED.test(path) && (platform === undefined || platform === `linux-${cpu}`);
+  };
+  await cp(join(ROOT, "dist"), join(target, "dist"), { recursive: true, filter });
   await writeFile(join(target, "package.json"), JSON.stringify({ name: "quorate", version: VERSION }));
   const notices = [
     await readFile(join(ROOT, "dist/THIRD-PARTY-NOTICES.txt"), "utf8"),
@@ -93,15 +96,12 @@ export async function assembleRuntime(target: string, arch: Architecture, work: 
     }
     const installed = join(ROOT, path);
     const source = existsSync(installed) ? installed : await download(name, LOCKED[path]!, join(work, path));
-    const filter = (file: string) => {
-      const inside = relative(source, file);
-      const platform = /^prebuilds\/([^/]+)/.exec(inside)?.[1];
-      return !UNUSED.test(inside) && (platform === undefined || platform === `linux-${cpu}`);
-    };
-    await cp(source, join(target, path), { recursive: true, filter });
+    await cp(source, join(target, path), { recursive: true });
     notices.push(noticeOf(source).text);
-    for (const [library, file] of Object.entries(name === "classic-level" ? LINKED : {}))
-      notices.push(`${library}, in ${name}\n\n${await readFile(join(source, file), "utf8")}`);
   }
+  for (const [library, file] of Object.entries(LINKED))
+    notices.push(
+      `${library}, in classic-level\n\n${await readFile(join(ROOT, "dist/prebuilds", file), "utf8")}`,
+    );
   return notices.join(SEPARATOR);
 }
