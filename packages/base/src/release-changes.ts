@@ -16,6 +16,32 @@ export const RELEASE_CHANGES = {
   QuotaRequestsWarning: 35,
   /** Tables of ServiceAccounts have no column Secrets. */
   SecretsColumnRemoved: 35,
+  /** The error of a CRD's CEL rule shows the value, not its type. */
+  RuleErrorShowsValue: 35,
+  /** DeleteOptions that can't be decoded get a 400, not a 500. */
+  BadDeleteOptionsRejected: 35,
+  /** StorageVersionMigration is in v1beta1, whose spec names no version, instead of v1alpha1. */
+  StorageMigrationV1beta1: 35,
+  /** Disabled gates drop a claim's tolerations and distinctAttribute, and keep its allocationTimestamp. */
+  ClaimDropsRevised: 35,
+  /** Errors of resource.k8s.io have the paths and types of declarative validation, and stop earlier. */
+  DeclarativeDeviceErrors: 35,
+  /** A slice has either counter sets or devices, whose counters may be defined in other slices. */
+  CountersInOwnSlices: 35,
+  /** Device taints: the effect None, 16 a device, and no class or CEL selectors in a DeviceTaintRule. */
+  DeviceTaintsRevised: 35,
+  /** A ResourceSlice whose driver has upper-case letters gets a warning. */
+  DriverCaseWarning: 35,
+  /** A DeviceClass's generateName is not validated as a name. */
+  DeviceClassLongName: 35,
+  /** The status column of a pod shows a failed container rather than a completed one. */
+  FailedContainerShown: 35,
+  /** The path of a RuntimeClass's tolerations has `tolerations` once, not twice. */
+  RuntimeTolerationsPath: 35,
+  /** An empty driver name is only Required, not also Invalid. */
+  EmptyDriverNameOnce: 35,
+  /** A write of a ResourceClaim's status gives its manager no fields of the metadata. */
+  ClaimStatusIgnoresMetadata: 35,
   /** Tables mark the default IngressClass, and show a Node's architecture beside its kernel. */
   DetailedCells: 36,
   /** Policies and webhook configurations whose names end in `.static.k8s.io` get a warning. */
@@ -30,12 +56,32 @@ export const RELEASE_CHANGES = {
   PreciseErrorTypes: 36,
   /** Changes of a StorageClass are Invalid rather than Forbidden. */
   StorageClassImmutableErrors: 36,
+  /** Numbers in custom resources must fit their type and format; CRDs are warned of such formats. */
+  NumberRangesEnforced: 36,
+  /** Warnings say that a non-standard IP address or CIDR is invalid, not that it will be. */
+  NonStandardIPsInvalid: 36,
+  /** An update of a NetworkPolicy is not validated as a create too. */
+  NetworkPolicyUpdateOnly: 36,
+  /** An autoscaler's object metric with an average value has no value of 0 after conversion from v1. */
+  ZeroTargetValueDropped: 36,
+  /** A change of a Job's startTime is Invalid rather than Required. */
+  StartTimeImmutableError: 36,
+  /** Changing the effect of a DeviceTaintRule resets its timeAdded. */
+  TaintTimeReset: 36,
+  /** OpenAPI names DeleteOptions and WatchEvent only in the API versions of the document. */
+  OpenAPIOwnVersionsOnly: 36,
+  /** The error about an attribute's, capacity's or counter's name has the path of the map, not of the entry. */
+  DeviceKeyErrorsAtMap: 36,
+  /** The error about a pod's resourceClaimName in its status names that field, not `name`. */
+  ClaimStatusNamePath: 36,
+  /** A write of a custom resource's status gives its manager no fields of the metadata. */
+  CustomStatusIgnoresMetadata: 36,
+  /** A ServiceCIDR's status is written, and tracked in managedFields, only through its subresource. */
+  ServiceCIDRStatusWiped: 36,
   /** A Binding's target must be a valid node name. */
   BindingTargetValidated: 37,
   /** An image volume needs a reference in pod templates too, not only in pods. */
   ImageReferenceInTemplates: 37,
-  /** An update of an Indexed Job checks the length of its pods' hostnames. */
-  JobHostnamesOnUpdate: 37,
   /** OpenAPI v3 gives the items of lists and maps no default. */
   OpenAPIItemsWithoutDefaults: 37,
   /** A change of a Node's providerID is Invalid rather than Forbidden. */
@@ -46,6 +92,38 @@ export const RELEASE_CHANGES = {
   StatefulSetImmutableErrors: 37,
   /** A container's status may have a UID above 2^31 - 1. */
   UnsignedStatusUID: 37,
+  /** A CRD with a set of objects or lists gets a warning. */
+  CompoundSetWarning: 37,
+  /** Tables of CRDs have more columns than the name and the creation time. */
+  CRDColumns: 37,
+  /** A TokenRequest that is bound to a webhook configuration has its audiences and attestations validated. */
+  WebhookBoundTokens: 37,
+  /** The Node authorizer knows the status of CSINodes. */
+  CSINodeStatus: 37,
+  /** The reason of an authorizer without an opinion starts with its name. */
+  AuthorizerNamesInReasons: 37,
+  /** An access review with both kinds of attributes, or neither, has its error at `spec`. */
+  AccessReviewUnionError: 37,
+  /** Errors of owner references have an index, and an empty field of one is Required rather than Invalid. */
+  IndexedOwnerErrors: 37,
+  /** An empty type or status of a condition is Required; a duplicate has the path of the condition. */
+  ConditionFieldsRequired: 37,
+  /** ResourceSlices can be selected by `spec.pool.name`. */
+  PoolNameSelector: 37,
+  /** The tolerations of an allocation result are validated. */
+  ResultTolerationsValidated: 37,
+  /** A device's unchanged capacities are not validated again. */
+  UnchangedCapacityAccepted: 37,
+  /** A write of a pod's status that lacks the statuses of resource claims keeps them. */
+  ClaimStatusesKept: 37,
+  /** A pod's status has both podIP and podIPs, or neither. */
+  PodIPsPaired: 37,
+  /** Tables mark only the effective default StorageClass, not each one with the annotation. */
+  EffectiveDefaultClass: 37,
+  /** Init container annotations are dropped by the strategy, after field management, not by conversion. */
+  InitAnnotationsDroppedLate: 37,
+  /** The range of a request policy must fit an int64. */
+  RequestRangeInt64: 37,
 } as const;
 
 /** The name of a change. */

@@ -1,4 +1,6 @@
 /** Runs all checks of one CRD schema, in kube-apiserver's order. */
+
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   type FieldError,
   forbidden,
@@ -28,8 +30,8 @@ export interface SchemaCircumstances {
   readonly before: SchemaProps | undefined;
   /** It need not be structural: see `mayStayLoose`. */
   readonly mayBeLoose: boolean;
-  /** The minor version whose CEL libraries its rules may use; absent: the default. */
-  readonly minCompatibility?: number | undefined;
+  /** Their versions decide the CEL libraries of its rules and its formats; absent: the defaults. */
+  readonly gates?: FeatureGates | undefined;
 }
 
 /** Not allowed at the root of a schema with a status subresource, whose status is validated on its own. */
@@ -71,7 +73,7 @@ function isUnsupported(props: SchemaProps): boolean {
 export function validateCrdSchema(
   schema: SchemaProps,
   path: string,
-  { hasStatus, before, mayBeLoose, minCompatibility }: SchemaCircumstances,
+  { hasStatus, before, mayBeLoose, gates }: SchemaCircumstances,
 ): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
   const errors: FieldError[] = hasStatus ? rootErrors(schema, at) : [];
@@ -81,7 +83,7 @@ export function validateCrdSchema(
   let isStructural = false;
   if (!mayBeLoose && !someSchema(schema, isUnsupported)) {
     const structural = validateStructural(schema, at);
-    const found = structural.length > 0 ? structural : validateDefaults(new SchemaNode(schema), at);
+    const found = structural.length > 0 ? structural : validateDefaults(new SchemaNode(schema, gates), at);
     isStructural = found.length === 0;
     addErrors(errors, found);
   }
@@ -93,7 +95,7 @@ export function validateCrdSchema(
   if (!isStructural || errors.length >= CRD_ERRORS_MAX) return errors;
   const faulty = others.map(({ field }) => field);
   addErrors(errors, untypedRuleErrors(schema, at, faulty));
-  return errors.concat(validateRules(schema, at, faulty, minCompatibility));
+  return errors.concat(validateRules(schema, at, faulty, gates?.version.minCompatibility));
 }
 
 /** Legacy schemas that were not structural may stay so, until one of them uses an extension. */

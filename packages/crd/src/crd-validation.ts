@@ -2,6 +2,8 @@
  * Validation of CRDs. Errors use the field paths of kube-apiserver's internal type: a part that is the same
  * in all versions (or belongs to the only version) is reported at the top level of the spec.
  */
+
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   checkDns1035Label,
   checkDns1123Subdomain,
@@ -62,10 +64,7 @@ export function validateCrd(
       errors.push(invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group'));
     }
   }
-  addErrors(
-    errors,
-    new CrdSpecValidator(spec, current?.spec, context?.gates.version.minCompatibility).errors(),
-  );
+  addErrors(errors, new CrdSpecValidator(spec, current?.spec, context?.gates).errors());
   if (current !== undefined) errors.push(...immutableErrors(spec, current));
   addErrors(errors, storedVersionErrors(crd).concat(approvalErrors(crd, current)));
   errors.push(...bundleErrors(crd, current));
@@ -87,10 +86,10 @@ class CrdSpecValidator {
   /** Schemas that have passed the same rules before, by version. */
   readonly #accepted: ReadonlyMap<string, SchemaProps | undefined>;
   readonly #mayBeLoose: boolean;
-  readonly #minCompatibility: number | undefined;
+  readonly #gates: FeatureGates | undefined;
 
-  constructor(spec: JsonObject, before: JsonObject | undefined, minCompatibility: number | undefined) {
-    this.#minCompatibility = minCompatibility;
+  constructor(spec: JsonObject, before: JsonObject | undefined, gates: FeatureGates | undefined) {
+    this.#gates = gates;
     this.#spec = spec;
     this.#before = before;
     this.#versions = objectsIn(spec, "versions");
@@ -176,7 +175,7 @@ class CrdSpecValidator {
         hasStatus,
         before,
         mayBeLoose: this.#mayBeLoose,
-        minCompatibility: this.#minCompatibility,
+        gates: this.#gates,
       };
       addErrors(this.#errors, validateCrdSchema(schema, at("schema"), circumstances));
     }

@@ -200,7 +200,7 @@ export class CustomKind implements Kind, KindVersions {
     const keepsAll = this.crd.preservesUnknown || schema === undefined;
     const subresources = version.subresources as { scale?: ScaleProps } | undefined;
     return {
-      node: new SchemaNode(keepsAll ? { ...schema, ...KEEPS_ALL } : schema),
+      node: new SchemaNode(keepsAll ? { ...schema, ...KEEPS_ALL } : schema, this.crd.schema.gates),
       printer: customPrinter(version.additionalPrinterColumns as unknown as ColumnProps[] | undefined),
       scale: subresources?.scale,
     };

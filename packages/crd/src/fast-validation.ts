@@ -57,10 +57,12 @@ function fitsNumber(node: SchemaNode, value: number): boolean {
 }
 
 /** Whether the type and format of a schema can hold a number. */
-export function isInRange({ types, format }: SchemaNode, value: number | bigint): boolean {
+export function isInRange({ types, format, gates }: SchemaNode, value: number | bigint): boolean {
   if (format === "float") return Number.isFinite(Math.fround(Number(value)));
   if (types.length !== 1 || types[0] !== "integer") return true;
-  if (typeof value === "number" && !(Number.isInteger(value) && Math.abs(value) < INT64)) return false;
+  if (typeof value === "number" && !(Number.isInteger(value) && Math.abs(value) < INT64)) {
+    return !gates.hasChange("NumberRangesEnforced");
+  }
   return format !== "int32" || (value >= -INT32 && value < INT32);
 }
 

@@ -57,6 +57,7 @@ export function runRules(
   { old, warn }: { readonly old: JsonObject | undefined; readonly warn?: (text: string) => void },
 ): FieldError[] {
   const run = new RuleRun();
+  run.showsValues = node.gates.hasChange("RuleErrorShowsValue");
   const here = old && { node, value: object, old };
   timeCel("evaluation", () => run.value(rules, object, old, "", { here, above: undefined }));
   for (const error of run.ratcheted) warn?.(textOf(error));
@@ -81,6 +82,8 @@ export function runRulesOnDefaults(rules: RuleNode, path: string): FieldError[] 
 }
 
 class RuleRun {
+  /** Otherwise the error of a failed rule shows the type of the value. */
+  showsValues = true;
   readonly errors: FieldError[] = [];
   readonly ratcheted: FieldError[] = [];
   #budget = BUDGET;
@@ -192,7 +195,7 @@ class RuleRun {
       return;
     }
     const shown = schema.type === "object" || schema.type === "array" ? omitted : value;
-    errors.push(fieldError(at, shown, message.text, props.reason));
+    errors.push(fieldError(at, this.showsValues ? shown : (schema.type ?? ""), message.text, props.reason));
   }
 
   /** The result of the rule's `messageExpression`, or else its fixed message. */

@@ -4,10 +4,12 @@
  *
  * Flags say what a node or anything below it has, so that whole branches are passed over.
  */
+
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import { JsonSet, type JsonValue, objectJson } from "@quorate/object";
 import { compilePattern, type Pattern } from "./pattern.ts";
 import { additionalPropertiesOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
-import { type FormatCheck, findFormat } from "./string-formats.ts";
+import { type FormatCheck, findFormat, isStringFormat } from "./string-formats.ts";
 
 const NO_TYPES: readonly string[] = [];
 const INT_OR_STRING: readonly string[] = ["integer", "string"];
@@ -38,6 +40,8 @@ export interface Junctors {
 
 /** The compiled schema of one value. */
 export class SchemaNode {
+  /** Of the server, whose release decides which formats and ranges are enforced. */
+  readonly gates: FeatureGates;
   /** Allowed JSON types; none: any. */
   readonly types: readonly string[];
   readonly nullable: boolean;
@@ -74,23 +78,24 @@ export class SchemaNode {
   #enumSet: ReadonlySet<JsonValue> | undefined;
   #enumObjects: JsonSet | undefined;
 
-  constructor(props: SchemaProps) {
+  constructor(props: SchemaProps, gates = DEFAULT_FEATURE_GATES) {
+    this.gates = gates;
     this.types = typesOf(props);
     this.nullable = props.nullable === true;
-    this.format = enforcedFormat(props, this.types);
+    this.format = enforcedFormat(props, this.types, gates);
     this.checkFormat = this.format === "" ? undefined : findFormat(this.format);
     this.isPlainString = !props.format || props.format === "byte";
-    this.properties = nodesByName(props.properties);
+    this.properties = nodesByName(props.properties, gates);
     const additional = additionalPropertiesOf(props);
     this.allowsAdditional =
       props.additionalProperties === undefined ? undefined : props.additionalProperties !== false;
-    this.additional = additional && new SchemaNode(additional);
+    this.additional = additional && new SchemaNode(additional, gates);
     const items = itemsOf(props);
-    this.items = items && new SchemaNode(items);
+    this.items = items && new SchemaNode(items, gates);
     this.required = filled(props.required);
     this.enum = filled(props.enum);
     this.limits = limitsOf(props);
-    this.junctors = junctorsOf(props);
+    this.junctors = junctorsOf(props, gates);
     this.defaultValue = props.default ?? undefined;
     this.defaultLength = this.defaultValue === undefined ? 0 : objectJson(this.defaultValue).length;
     this.preservesUnknown = props["x-kubernetes-preserve-unknown-fields"] === true;
@@ -141,10 +146,11 @@ function typesOf(props: SchemaProps): readonly string[] {
 }
 
 /** A format that does not apply to the type is only documentation. */
-function enforcedFormat({ format = "" }: SchemaProps, types: readonly string[]): string {
+function enforcedFormat({ format = "" }: SchemaProps, types: readonly string[], gates: FeatureGates): string {
   if (format === "") return "";
   const type = types.length === 1 ? types[0] : "";
-  if (type === "" || type === "string") return findFormat(format) === undefined ? "" : format;
+  if (type === "" || type === "string") return isStringFormat(format, gates) ? format : "";
+  if (!gates.hasChange("NumberRangesEnforced")) return "";
   if (type === "integer") return format === "int32" || format === "int64" ? format : "";
   if (type === "number") return format === "float" || format === "double" ? format : "";
   return "";
@@ -152,10 +158,11 @@ function enforcedFormat({ format = "" }: SchemaProps, types: readonly string[]):
 
 function nodesByName(
   properties: Readonly<Record<string, SchemaProps>> | undefined,
+  gates: FeatureGates,
 ): ReadonlyMap<string, SchemaNode> | undefined {
   if (properties === undefined) return undefined;
   const nodes = new Map<string, SchemaNode>();
-  for (const name in properties) nodes.set(name, new SchemaNode(properties[name]!));
+  for (const name in properties) nodes.set(name, new SchemaNode(properties[name]!, gates));
   return nodes.size === 0 ? undefined : nodes;
 }
 
@@ -189,16 +196,19 @@ function doubleOf(value: number | bigint | undefined): number | undefined {
   return value === undefined ? undefined : Number(value);
 }
 
-function junctorsOf({ allOf, anyOf, oneOf, not }: SchemaProps): Junctors | undefined {
+function junctorsOf({ allOf, anyOf, oneOf, not }: SchemaProps, gates: FeatureGates): Junctors | undefined {
   if (!allOf?.length && !anyOf?.length && !oneOf?.length && not === undefined) return undefined;
   return {
-    allOf: nodesOf(allOf),
-    anyOf: nodesOf(anyOf),
-    oneOf: nodesOf(oneOf),
-    not: not && new SchemaNode(not),
+    allOf: nodesOf(allOf, gates),
+    anyOf: nodesOf(anyOf, gates),
+    oneOf: nodesOf(oneOf, gates),
+    not: not && new SchemaNode(not, gates),
   };
 }
 
-function nodesOf(list: readonly SchemaProps[] | undefined): readonly SchemaNode[] | undefined {
-  return filled(list?.map((props) => new SchemaNode(props)));
+function nodesOf(
+  list: readonly SchemaProps[] | undefined,
+  gates: FeatureGates,
+): readonly SchemaNode[] | undefined {
+  return filled(list?.map((props) => new SchemaNode(props, gates)));
 }

@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { parseCidr, parseDuration, parseIp } from "@quorate/object";
 
 /** Whether a string has a format. */
@@ -69,6 +70,14 @@ const CHECKS: Readonly<Record<string, FormatCheck>> = lookupTable({
 export function findFormat(name: string): FormatCheck | undefined {
   const plain = name.replaceAll("-", "");
   return Object.hasOwn(CHECKS, plain) ? CHECKS[plain] : undefined;
+}
+
+/** Formats that need a minimum compatibility version, by their names without dashes. */
+const SINCE: Readonly<Record<string, number>> = lookupTable({ k8slongname: 34, k8sshortname: 34 });
+
+/** Whether a server validates strings of this format. */
+export function isStringFormat(name: string, { version }: FeatureGates): boolean {
+  return findFormat(name) !== undefined && (SINCE[name.replaceAll("-", "")] ?? 0) <= version.minCompatibility;
 }
 
 function isVariant(text: string, version: string): boolean {

@@ -16,11 +16,12 @@ export interface KindEntry<T = KubernetesObject>
   readonly columns?: string;
   /** Returns one cell for each of `columns`. */
   readonly cells?: CellPrinter<T>;
-  /** What releases without a change have instead of `columns` and `cells`. */
+  /** What releases without a change have instead of `columns`, `cells` and `printList`. */
   readonly printedBefore?: {
     readonly change: ReleaseChange;
     readonly columns?: string;
     readonly cells: CellPrinter<T>;
+    readonly printList?: undefined;
   };
 }
 

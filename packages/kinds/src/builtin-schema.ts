@@ -158,7 +158,7 @@ export function builtinSchema(options: BuiltinSchemaOptions = {}): SchemaRegistr
     if (!isEnabled(row.group, row.version, row.enabledByDefault)) continue;
     const versions = groups.get(row.group) ?? [];
     groups.set(row.group, versions);
-    versions.push(versionTable(row, gates.version.emulated));
+    versions.push(versionTable(row, gates));
   }
   const tables: GroupTable[] = [...groups].map(([group, versions]) => ({ group, versions }));
   return new SchemaRegistry({
@@ -172,12 +172,12 @@ export function builtinSchema(options: BuiltinSchemaOptions = {}): SchemaRegistr
   });
 }
 
-function versionTable(row: VersionRow, emulated: number): VersionTable {
-  const resources = row.resources.map((resource) => resourceTable(row, resource, emulated));
+function versionTable(row: VersionRow, gates: FeatureGates): VersionTable {
+  const resources = row.resources.map((resource) => resourceTable(row, resource, gates));
   return { version: row.version, enabledByDefault: row.enabledByDefault, resources };
 }
 
-function resourceTable(of: VersionRow, row: ResourceRow, emulated: number): ResourceTable {
+function resourceTable(of: VersionRow, row: ResourceRow, gates: FeatureGates): ResourceTable {
   const flags = row.flags ?? "";
   const [introduced = 0, deprecated, removed] =
     row.lifecycle ?? RESOURCE_LIFECYCLES[`${of.group}/${of.version}`]?.[row.resource] ?? [];
@@ -204,11 +204,13 @@ function resourceTable(of: VersionRow, row: ResourceRow, emulated: number): Reso
       createOnUpdate: flags.includes("c"),
       deleteReturnsObject: flags.includes("d"),
     },
-    fieldSelectors: row.fieldSelectors ?? [],
+    fieldSelectors: (row.fieldSelectors ?? []).filter(
+      (name) => name !== "spec.pool.name" || gates.hasChange("PoolNameSelector"),
+    ),
     hasStatus: subresources.some((sub) => sub.name === "status"),
     defaultGracePeriod: row.gracePeriod,
     enabledByDefault: of.enabledByDefault,
-    deprecation: (deprecated ?? 0) <= emulated ? row.deprecation : undefined,
+    deprecation: (deprecated ?? 0) <= gates.version.emulated ? row.deprecation : undefined,
     gate: (row.gate ?? GATES[`${row.resource}.${of.group}`]) || undefined,
     lifecycle: { introduced, deprecated, removed },
   };

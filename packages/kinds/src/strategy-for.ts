@@ -9,6 +9,7 @@ import {
 } from "@quorate/schema";
 import { kindEntryOf } from "./api-groups.ts";
 import { disabledFieldRules } from "./gates/disabled-fields.ts";
+import { earlierWarnings } from "./gates/earlier-warnings.ts";
 
 /**
  * The generic strategy, extended by the rules of the resource's kind and the validation tags of `version`.
@@ -18,6 +19,11 @@ export function strategyFor(
   version?: VersionedType,
   differences?: ReleaseDifferences,
 ): KindStrategy {
-  const rules = { ...kindEntryOf(resource), ...disabledFieldRules(resource, differences?.gatedFields) };
+  const entry = kindEntryOf(resource);
+  const rules = {
+    ...entry,
+    ...(differences && earlierWarnings(entry)),
+    ...disabledFieldRules(resource, differences?.gatedFields),
+  };
   return version ? new DeclarativeStrategy(resource, rules, version) : new RuleStrategy(resource, rules);
 }

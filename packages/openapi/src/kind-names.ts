@@ -2,6 +2,7 @@
 import type { JsonObject } from "@quorate/object";
 import type { TypeName } from "@quorate/schema";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
+import { schemeVersions } from "./scheme-versions.ts";
 
 /** Options that are registered with every group; published for core and for the versions of the document. */
 const SHARED = ["DeleteOptions", "WatchEvent"];
@@ -22,7 +23,10 @@ export function kindNames(
     }
   }
   const core = { group: "", version: "v1" };
-  const others = versions.filter(({ group }) => group !== "");
+  const own = versions.filter(({ group }) => group !== "");
+  const registered = schema.gates.hasChange("OpenAPIOwnVersionsOnly") ? [] : schemeVersions(schema.gates);
+  const isRegistered = (group: string) => registered.some((one) => one.group === group);
+  const others = [...registered, ...own.filter(({ group }) => !isRegistered(group))];
   for (const kind of SHARED) {
     names.set(
       META + kind,

@@ -58,7 +58,7 @@ export async function createToken(request: ResourceRequest): Promise<void> {
   // Compat: NodeRestriction compares the audience that a kubelet requests or omits with the pod's.
   await mutate(request, write, body, undefined);
   fillIn(request, body, account, tokens.audiences);
-  requireValid(body);
+  requireValid(request, body);
   await api.admission.validate(admissionRequest(request, write, body, undefined));
   const bindings = await bindingsOf(request, body);
   const seconds = shortened(request, body);
@@ -134,8 +134,8 @@ function shortened({ api, exchange }: ResourceRequest, { spec }: KubernetesObjec
   return max;
 }
 
-function requireValid({ spec }: KubernetesObject): void {
-  const errors = tokenRequestErrors(spec as TokenRequestSpec);
+function requireValid({ api }: ResourceRequest, { spec }: KubernetesObject): void {
+  const errors = tokenRequestErrors(spec as TokenRequestSpec, api.schema.gates);
   if (errors.length > 0) throw invalidObject(TOKEN_REQUEST, "", errors);
 }
 

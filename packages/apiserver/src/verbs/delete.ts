@@ -8,6 +8,7 @@ import {
   type JsonObject,
   StatusError,
   success,
+  unclassified,
 } from "@quorate/object";
 import { decodeProtobuf, parseApiVersion, unwrapProtobuf, wrapProtobuf } from "@quorate/schema";
 import { bodyEncoding } from "../body/body-format.ts";
@@ -71,10 +72,19 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
   const encoding = bodyEncoding(exchange.headers["content-type"]);
   const reject = (message: string) =>
     badRequest(`DeleteOptions in version "v1" cannot be handled as a DeleteOptions: ${message}`);
-  const body =
-    encoding === "protobuf"
-      ? decodeBinaryOptions(request, bytes)
-      : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, reject).object;
+  let body: JsonObject;
+  try {
+    body =
+      encoding === "protobuf"
+        ? decodeBinaryOptions(request, bytes)
+        : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, reject)
+            .object;
+  } catch (error) {
+    const isBad = error instanceof StatusError && error.status.code === 400;
+    throw isBad && !api.schema.gates.hasChange("BadDeleteOptionsRejected")
+      ? unclassified(error.message)
+      : error;
+  }
   exchange.audit?.sentValue({ kind: DELETE_OPTIONS.kind, apiVersion: "meta.k8s.io/v1", ...body });
   return deleteOptionsFromBody(body, hasUnsafeOption);
 }

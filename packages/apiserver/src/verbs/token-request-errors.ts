@@ -1,4 +1,6 @@
 /** Validation of a TokenRequest's spec. */
+
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { checkDns1123Subdomain, type FieldError, invalid, notSupported } from "@quorate/object";
 import type { BoundObjectReference, TokenRequestSpec } from "@quorate/schema/api/authentication/v1";
 
@@ -7,10 +9,10 @@ const SECONDS_MAX = 2 ** 32;
 const API_GROUPS = "admissionReviewAPIGroups";
 
 /** Attestations go with a binding to a webhook configuration, and only with that. */
-export function tokenRequestErrors(spec: TokenRequestSpec): FieldError[] {
+export function tokenRequestErrors(spec: TokenRequestSpec, gates: FeatureGates): FieldError[] {
   const { audiences, attestations, boundObjectRef } = spec;
   const seconds = spec.expirationSeconds ?? 0;
-  const isForWebhook = isWebhookConfiguration(boundObjectRef ?? {});
+  const isForWebhook = gates.hasChange("WebhookBoundTokens") && isWebhookConfiguration(boundObjectRef ?? {});
   if (attestations && !isForWebhook) {
     const why = "attestations may only be specified with a webhook bound object reference";
     return [invalid("spec.attestations", attestations, why)];

@@ -75,9 +75,12 @@ export const ALLOW: AuthorizationResult = Object.freeze({ decision: "allow", rea
 /** The union authorizer: the first decision wins, else all reasons are joined. It lists the rules of all. */
 export class AuthorizerList implements Authorizer {
   readonly #members: readonly Authorizer[];
+  readonly #showsNames: boolean;
 
-  constructor(members: readonly Authorizer[]) {
+  /** `showsNames`: a joined reason starts with the name of its authorizer. */
+  constructor(members: readonly Authorizer[], showsNames = true) {
     this.#members = members;
+    this.#showsNames = showsNames;
   }
 
   authorize(
@@ -97,15 +100,16 @@ export class AuthorizerList implements Authorizer {
     let said = before;
     for (let i = start; i < this.#members.length; i++) {
       const member = this.#members[i]!;
+      const name = this.#showsNames ? member.name : undefined;
       const result = member.authorize(user, attributes);
       if (result instanceof Promise) {
         return result.then((later) => {
           if (later.decision !== "noOpinion") return later;
-          return this.#from(i + 1, user, attributes, join(said, later, member.name));
+          return this.#from(i + 1, user, attributes, join(said, later, name));
         });
       }
       if (result.decision !== "noOpinion") return result;
-      said = join(said, result, member.name);
+      said = join(said, result, name);
     }
     return said;
   }

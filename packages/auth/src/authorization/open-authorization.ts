@@ -38,6 +38,8 @@ export interface AuthorizationOptions {
   /** The authorizers with informers; they outlive reloads of the chain. */
   readonly rbac: Authorizer;
   readonly node: Authorizer;
+  /** Whether a joined reason starts with the name of its authorizer; absent: it does. */
+  readonly showsNames?: boolean;
   /** Reloads the file, where there is one, and what it refers to. */
   readonly source?: ConfigurationSource;
   readonly read?: (file: ConfigurationFile) => Promise<readonly AuthorizerSettings[]>;
@@ -103,7 +105,10 @@ class ReloadedAuthorization implements RunningAuthorization {
       if (authorizer instanceof WebhookAuthorizer) webhooks.push(authorizer);
       return new CountedAuthorizer(one.type, one.name, authorizer, this.#metrics);
     });
-    return { authorizer: new AuthorizerList([new SuperuserAuthorizer(), ...members]), webhooks };
+    return {
+      authorizer: new AuthorizerList([new SuperuserAuthorizer(), ...members], this.#options.showsNames),
+      webhooks,
+    };
   }
 
   #make(settings: AuthorizerSettings): Authorizer {

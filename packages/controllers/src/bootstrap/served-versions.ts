@@ -30,6 +30,7 @@ const PRIORITIES: readonly (readonly [group: string, version: string, ofGroup: n
     ["resource.k8s.io", "v1alpha3", 16_200, 1],
     ["internal.apiserver.k8s.io", "v1alpha1", 16_000, 9],
     ["storagemigration.k8s.io", "v1beta1", 15_800, 9],
+    ["storagemigration.k8s.io", "v1alpha1", 15_800, 9],
     ["lifecycle.k8s.io", "v1alpha1", 15_700, 1],
   ];
 

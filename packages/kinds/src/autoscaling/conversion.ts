@@ -91,7 +91,8 @@ export function autoscalerToV2(
     read(annotations[key], (items) =>
       (items as JsonValue[]).map((item) => normalize(schema, `v1.${type}`, item) as ListItems[Type]),
     );
-  const metrics = listIn(METRICS, "MetricSpec")?.map(metricSpecToV2) ?? [];
+  const dropsZero = schema?.gates.hasChange("ZeroTargetValueDropped") ?? true;
+  const metrics = listIn(METRICS, "MetricSpec")?.map((one) => metricSpecToV2(one, dropsZero)) ?? [];
   if (target !== undefined || metrics.length === 0) metrics.push(cpuMetric(target));
   const behavior = read(
     annotations[BEHAVIOR],

@@ -42,7 +42,7 @@ export function metricSpecToV1(metric: v2.MetricSpec): v1.MetricSpec {
 }
 
 /** A metric of the spec, v1 to v2. The type of a target follows from which values it has. */
-export function metricSpecToV2(metric: v1.MetricSpec): v2.MetricSpec {
+export function metricSpecToV2(metric: v1.MetricSpec, dropsZero: boolean): v2.MetricSpec {
   const { type, object, pods, resource, containerResource, external } = metric;
   const nest = ({ name, targetAverageUtilization, targetAverageValue }: v1.ResourceMetricSource) => ({
     name,
@@ -59,7 +59,8 @@ export function metricSpecToV2(metric: v1.MetricSpec): v2.MetricSpec {
       metric: { name: object.metricName, selector: object.selector },
       target: {
         type: object.averageValue ? "AverageValue" : "Value",
-        value: object.averageValue && object.targetValue === "0" ? undefined : object.targetValue,
+        value:
+          dropsZero && object.averageValue && object.targetValue === "0" ? undefined : object.targetValue,
         averageValue: object.averageValue,
       },
     },

@@ -39,10 +39,19 @@ export function disabledFieldRules({ group, kind }: StrategyResource, more: Tagg
   };
 }
 
-function taggedPaths(scope: string, more: TaggedFields): TaggedFields[string] {
+/** What releases without `ClaimDropsRevised` leave in claims and their templates. */
+const KEPT_IN_CLAIMS = /\.(tolerations|distinctAttribute)$/;
+
+function taggedPaths(scope: string, gates: FeatureGates, more: TaggedFields): TaggedFields[string] {
   const paths = { ...ownField<TaggedFields[string]>(TAGGED_FIELDS, scope) };
   for (const [gate, added] of Object.entries(ownField(more, scope) ?? {})) {
     paths[gate] = [...(paths[gate] ?? []), ...added];
+  }
+  if (!scope.startsWith("ResourceClaim") || gates.hasChange("ClaimDropsRevised")) return paths;
+  for (const [gate, all] of Object.entries(paths)) {
+    const isOfBinding = all.some((path) => path.endsWith(".bindingConditions"));
+    const kept = all.filter((path) => !KEPT_IN_CLAIMS.test(path));
+    paths[gate] = isOfBinding ? [...kept, "status.allocation.allocationTimestamp"] : kept;
   }
   return paths;
 }
@@ -50,7 +59,7 @@ function taggedPaths(scope: string, more: TaggedFields): TaggedFields[string] {
 function dropsOf(scope: string, part: Part, gates: FeatureGates, more: TaggedFields): Drop<JsonObject>[] {
   const isOff = ([gate]: [string, unknown]) => !gates.isEnabled(gate as FeatureGateName);
   const untagged = UNTAGGED_FIELDS[scope]?.[part] ?? {};
-  const tagged = Object.entries(taggedPaths(scope, more))
+  const tagged = Object.entries(taggedPaths(scope, gates, more))
     .filter((entry) => isOff(entry) && !Object.hasOwn(untagged, entry[0]))
     .map(([, paths]) => {
       const own = paths.filter((path) => path.startsWith("status.") === (part === "status"));

@@ -2,11 +2,15 @@
 import type { FieldError } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
 import type { Condition } from "@quorate/schema/api/meta/v1";
-import { validateConditions } from "./validation.ts";
+import { type Gated, validateConditions } from "./validation.ts";
 
 /** Validates `status.conditions`. */
-export function validateStatusConditions({ status }: { status: { conditions?: Condition[] } }): FieldError[] {
-  const errors = new FieldErrors();
+export function validateStatusConditions(
+  { status }: { status: { conditions?: Condition[] } },
+  _current: unknown,
+  context: Gated,
+): FieldError[] {
+  const errors = new FieldErrors(context.gates);
   validateConditions(status, "status", errors);
   return errors.list;
 }

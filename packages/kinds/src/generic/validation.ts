@@ -29,15 +29,16 @@ export function validateConditions(
   field: string,
   errors: FieldErrors,
 ): void {
+  const isRequired = errors.gates.hasChange("ConditionFieldsRequired");
   const types = new Set<string>();
   holder.conditions?.forEach((condition, index) => {
     const at = `${field}.conditions[${index}]`;
     const { type, observedGeneration = 0, reason = "", message = "" } = condition;
-    if (types.has(type)) errors.duplicate(at, type);
+    if (types.has(type)) errors.duplicate(isRequired ? at : `${at}.type`, type);
     types.add(type);
-    if (!type) errors.required(`${at}.type`, "is required");
+    if (!type && isRequired) errors.required(`${at}.type`, "is required");
     else errors.string(`${at}.type`, type, checkQualifiedName);
-    errors.oneOf(condition, "status", at, STATUSES);
+    errors.oneOf(condition, "status", at, STATUSES, { pointer: !isRequired });
     if (observedGeneration < 0) {
       errors.invalid(`${at}.observedGeneration`, observedGeneration, "must be greater than or equal to zero");
     }
@@ -116,7 +117,7 @@ export function valueCountErrors(operator: string, count: number, field: string)
 }
 
 /** Returns the field errors of a status update. */
-export type StatusValidator<T = KubernetesObject> = (next: T, current: T) => FieldError[];
+export type StatusValidator<T = KubernetesObject> = (next: T, current: T, context: Gated) => FieldError[];
 
 /**
  * The check of an IP address in a field that predates StrictIPCIDRValidation: without that gate, ambiguous

@@ -71,6 +71,7 @@ export const networkingGroup: ApiGroup = {
     }),
     NetworkPolicy: defineKind<NetworkPolicy>({
       generationOf: ["spec"],
+      checksNameOnUpdateBefore: "NetworkPolicyUpdateOnly",
       validate: validateNetworkPolicy,
       validateUpdate: validateNetworkPolicyUpdate,
       warnings: networkPolicyWarnings,
@@ -79,6 +80,7 @@ export const networkingGroup: ApiGroup = {
     }),
     ServiceCIDR: defineKind<ServiceCIDR>({
       statusResetsMetadata: true,
+      writesStatusBefore: "ServiceCIDRStatusWiped",
       validate: validateServiceCidr,
       validateUpdate: validateServiceCidrUpdate,
       columns: "Name/name CIDRs Age",

@@ -4,16 +4,21 @@ import { FieldErrors } from "@quorate/schema";
 import type { RuntimeClass } from "@quorate/schema/api/node/v1";
 import { validateOverhead } from "../core/pod/validation/resources.ts";
 import { validateTolerations } from "../core/pod/validation/tolerations.ts";
+import type { Gated } from "../generic/validation.ts";
 
 /** The handler, the overhead and where pods of the class may run. */
-export function validateRuntimeClass({ handler, overhead, scheduling = {} }: RuntimeClass): FieldError[] {
+export function validateRuntimeClass(
+  { handler, overhead, scheduling = {} }: RuntimeClass,
+  { gates }: Gated,
+): FieldError[] {
   const errors = new FieldErrors();
-  if (handler) errors.label("handler", handler);
+  if (handler || !gates.hasChange("PreciseErrorTypes")) errors.label("handler", handler);
   else errors.required("handler");
   if (overhead?.podFixed) validateOverhead(overhead.podFixed, "overhead", errors);
   const { nodeSelector = {}, tolerations = [] } = scheduling;
   errors.labels(nodeSelector, "scheduling.nodeSelector");
-  validateTolerations(tolerations, "scheduling.tolerations", errors);
+  const repeated = gates.hasChange("RuntimeTolerationsPath") ? "" : ".tolerations";
+  validateTolerations(tolerations, `scheduling.tolerations${repeated}`, errors);
   const seen = new Set<string>();
   tolerations.forEach(
     ({ key = "", operator = "", value = "", effect = "", tolerationSeconds = null }, index) => {
@@ -32,8 +37,12 @@ export function validateRuntimeClass({ handler, overhead, scheduling = {} }: Run
 }
 
 /** As on create; the handler is immutable. */
-export function validateRuntimeClassUpdate(next: RuntimeClass, current: RuntimeClass): FieldError[] {
+export function validateRuntimeClassUpdate(
+  next: RuntimeClass,
+  current: RuntimeClass,
+  context: Gated,
+): FieldError[] {
   const errors = new FieldErrors();
   errors.immutable(next.handler, current.handler, "handler");
-  return [...validateRuntimeClass(next), ...errors.list];
+  return [...validateRuntimeClass(next, context), ...errors.list];
 }

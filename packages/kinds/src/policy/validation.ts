@@ -3,7 +3,12 @@ import type { FieldError } from "@quorate/object";
 import { FieldErrors, POINTER } from "@quorate/schema";
 import type { PodDisruptionBudget } from "@quorate/schema/api/policy/v1";
 import { internalForm } from "../generic/internal-form.ts";
-import { hasInvalidSelectorValue, validateConditions, validateLabelSelector } from "../generic/validation.ts";
+import {
+  type Gated,
+  hasInvalidSelectorValue,
+  validateConditions,
+  validateLabelSelector,
+} from "../generic/validation.ts";
 
 /** At most one of minAvailable and maxUnavailable is set. */
 export function validateDisruptionBudget(
@@ -26,8 +31,12 @@ export function validateDisruptionBudget(
 }
 
 /** Validates the conditions; no count is negative. */
-export function validateDisruptionBudgetStatus({ status }: PodDisruptionBudget): FieldError[] {
-  const errors = new FieldErrors();
+export function validateDisruptionBudgetStatus(
+  { status }: PodDisruptionBudget,
+  _current: unknown,
+  context: Gated,
+): FieldError[] {
+  const errors = new FieldErrors(context.gates);
   validateConditions(status, "status", errors);
   for (const key of ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] as const) {
     errors.nonNegative(status, key, "status");

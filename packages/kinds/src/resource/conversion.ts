@@ -7,6 +7,7 @@ import type { JsonObject } from "@quorate/object";
 import type * as v1 from "@quorate/schema/api/resource/v1";
 import type * as v1beta1 from "@quorate/schema/api/resource/v1beta1";
 import type { Conversion } from "../api-group.ts";
+import { taintRuleConversions } from "./taint-rule-conversion.ts";
 
 type Convert = (object: JsonObject) => JsonObject;
 
@@ -50,6 +51,7 @@ function bothWays(kind: string, toV1: Convert, fromV1: Convert): Record<string, 
 
 /** By `Kind from to`. */
 export const resourceConversions: Record<string, Conversion> = lookupTable({
+  ...taintRuleConversions,
   ...bothWays("ResourceClaim", ofSpec(claimToV1), ofSpec(claimFromV1)),
   ...bothWays("ResourceClaimTemplate", ofSpec(ofSpec(claimToV1)), ofSpec(ofSpec(claimFromV1))),
   ...bothWays("ResourceSlice", ofSpec(sliceToV1), ofSpec(sliceFromV1)),

@@ -1,4 +1,5 @@
 /** The kinds of the resource.k8s.io API group. */
+import { subdomainName } from "@quorate/schema";
 import type {
   DeviceClass,
   DeviceTaintRule,
@@ -13,7 +14,7 @@ import { longName } from "../generic/long-name.ts";
 import { deviceTaintRuleCells, poolRequestCells, resourceClaimCells, resourceSliceCells } from "./columns.ts";
 import { resourceConversions } from "./conversion.ts";
 import { resourceDefaults } from "./defaults.ts";
-import { dropDeallocatedDevices, resetTimeAdded, sliceWarnings } from "./strategy.ts";
+import { dropDeallocatedDevices, prepareTaintRuleUpdate, sliceWarnings } from "./strategy.ts";
 import {
   validateClaim,
   validateClaimUpdate,
@@ -34,7 +35,8 @@ export const resourceGroup: ApiGroup = {
   name: "resource.k8s.io",
   kinds: {
     DeviceClass: defineKind<DeviceClass>({
-      checkName: longName,
+      checkNameOf: (_class, { gates }) => (gates.hasChange("DeviceClassLongName") ? longName : subdomainName),
+      checksNameOnUpdateBefore: "DeviceClassLongName",
       generationOf: ["spec"],
       validate: (deviceClass, context) => validateDeviceClass(deviceClass, undefined, context),
       validateUpdate: validateDeviceClass,
@@ -44,8 +46,8 @@ export const resourceGroup: ApiGroup = {
     DeviceTaintRule: defineKind<DeviceTaintRule>({
       generationOf: ["spec"],
       statusResetsMetadata: true,
-      prepareUpdate: resetTimeAdded,
-      validate: (rule) => validateTaintRule(rule),
+      prepareUpdate: prepareTaintRuleUpdate,
+      validate: (rule, context) => validateTaintRule(rule, undefined, context),
       validateUpdate: validateTaintRule,
       validateStatus: validateTaintRuleStatus,
       columns: "Name/name Key Value Effect TimeAdded Age",

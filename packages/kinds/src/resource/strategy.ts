@@ -1,15 +1,24 @@
 /** Prepare steps and warnings of the kinds of Dynamic Resource Allocation (DRA). */
-import { goQuote } from "@quorate/object";
+import { goQuote, semanticEqual } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import type { DeviceTaintRule, ResourceClaim, ResourceSlice } from "@quorate/schema/api/resource/v1";
+import { earlierSelectorOf } from "./taint-rule-conversion.ts";
 import { allocatedDevices, deviceIdOf } from "./validation/claim-status.ts";
 
 /** Changing the effect resets timeAdded, unless the client changed that too. */
-export function resetTimeAdded(
+export function prepareTaintRuleUpdate(
   next: DeviceTaintRule,
   current: DeviceTaintRule,
-  { now }: StrategyContext,
+  { now, gates }: StrategyContext,
 ): void {
+  // These fields of the spec are stored in an annotation.
+  if (
+    !gates.hasChange("DeviceTaintsRevised") &&
+    !semanticEqual(earlierSelectorOf(next), earlierSelectorOf(current))
+  ) {
+    next.metadata.generation = (current.metadata.generation ?? 0) + 1;
+  }
+  if (!gates.hasChange("TaintTimeReset")) return;
   const [taint, old] = [next.spec.taint, current.spec.taint];
   if (taint.effect === old.effect || taint.timeAdded !== old.timeAdded) return;
   next.spec = { ...next.spec, taint: { ...taint, timeAdded: now } };
@@ -24,7 +33,11 @@ export function dropDeallocatedDevices({ status }: ResourceClaim, current: Resou
 }
 
 /** Warns of a driver name with upper-case letters. */
-export function sliceWarnings({ spec: { driver } }: ResourceSlice): string[] {
-  if (driver === driver.toLowerCase()) return [];
+export function sliceWarnings(
+  { spec: { driver } }: ResourceSlice,
+  _current: unknown,
+  { gates }: StrategyContext,
+): string[] {
+  if (driver === driver.toLowerCase() || !gates.hasChange("DriverCaseWarning")) return [];
   return [`spec.driver: driver names should be lowercase; ${goQuote(driver)} contains uppercase characters`];
 }

@@ -41,6 +41,10 @@ export function storageClassCells(object: StorageClass, nowMs: number, defaultCl
   ];
 }
 
+/** The cells in releases that mark each class with the annotation. */
+export const earlierStorageClassCells: CellPrinter<StorageClass> = (object, nowMs) =>
+  storageClassCells(object, nowMs, effectiveDefaultClass([object]));
+
 /** Only the effective default StorageClass is marked, so a row depends on the whole list. */
 export function printStorageClasses(objects: readonly StorageClass[], nowMs: number): PrintedList {
   const name = effectiveDefaultClass(objects);

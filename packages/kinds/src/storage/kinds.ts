@@ -12,6 +12,7 @@ import { type ApiGroup, defineKind } from "../api-group.ts";
 import {
   csiDriverCells,
   csiNodeCells,
+  earlierStorageClassCells,
   printStorageClasses,
   storageClassCells,
   volumeAttachmentCells,
@@ -74,6 +75,11 @@ export const storageGroup: ApiGroup = {
       columns: "Name/name Provisioner ReclaimPolicy VolumeBindingMode AllowVolumeExpansion Age",
       cells: storageClassCells,
       printList: printStorageClasses,
+      printedBefore: {
+        change: "EffectiveDefaultClass",
+        cells: earlierStorageClassCells,
+        printList: undefined,
+      },
     }),
     VolumeAttachment: defineKind<VolumeAttachment>({
       checksNameOnUpdate: true,

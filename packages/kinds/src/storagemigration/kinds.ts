@@ -2,6 +2,7 @@
 import type { StorageVersionMigration } from "@quorate/schema/api/storagemigration/v1";
 import { type ApiGroup, defineKind } from "../api-group.ts";
 import { storageVersionMigrationCells } from "./columns.ts";
+import { storagemigrationConversions } from "./conversion.ts";
 import { validateMigration, validateMigrationStatus } from "./validation.ts";
 
 /** The rules, columns and defaults of each kind. */
@@ -11,11 +12,12 @@ export const storagemigrationGroup: ApiGroup = {
     StorageVersionMigration: defineKind<StorageVersionMigration>({
       checksNameOnUpdate: true,
       statusResetsMetadata: true,
-      validate: (migration) => validateMigration(migration),
+      validate: (migration, context) => validateMigration(migration, undefined, context),
       validateUpdate: validateMigration,
       validateStatus: validateMigrationStatus,
       columns: "Name Resource Status",
       cells: storageVersionMigrationCells,
     }),
   },
+  conversions: storagemigrationConversions,
 };

@@ -2,13 +2,17 @@
 import { checkDns1035Label, checkDns1123Subdomain, type FieldError } from "@quorate/object";
 import { FieldErrors, IMMUTABLE } from "@quorate/schema";
 import type { StorageVersionMigration } from "@quorate/schema/api/storagemigration/v1";
-import { type StatusValidator, validateConditions } from "../generic/validation.ts";
+import { type Gated, type StatusValidator, validateConditions } from "../generic/validation.ts";
+import { earlierSpecOf } from "./conversion.ts";
 
 /** The spec names a resource and is immutable; `current` is absent on create. */
 export function validateMigration(
-  { spec }: StorageVersionMigration,
-  current?: StorageVersionMigration,
+  migration: StorageVersionMigration,
+  current: StorageVersionMigration | undefined,
+  { gates }: Gated,
 ): FieldError[] {
+  if (!gates.hasChange("StorageMigrationV1beta1")) return validateAlphaMigration(migration, current);
+  const { spec } = migration;
   const errors = new FieldErrors();
   const { group, resource } = spec.resource;
   const report = (key: string, value: string, messages: string[]) => {
@@ -21,9 +25,26 @@ export function validateMigration(
   return errors.list;
 }
 
-/** resourceVersion is set once; Succeeded and Failed exclude each other and are final. */
-export const validateMigrationStatus: StatusValidator<StorageVersionMigration> = (next, current) => {
+function validateAlphaMigration(
+  migration: StorageVersionMigration,
+  current?: StorageVersionMigration,
+): FieldError[] {
   const errors = new FieldErrors();
+  const resourceOf = (one: StorageVersionMigration) => ({
+    ...one.spec.resource,
+    version: earlierSpecOf(one).version ?? "",
+  });
+  const named = resourceOf(migration);
+  for (const key of ["resource", "version", "group"] as const) {
+    if (key !== "group" && named[key] === "") errors.required(`spec.resource.${key}`, `${key} is required`);
+    if (current) errors.immutable(named[key], resourceOf(current)[key], key);
+  }
+  return errors.list;
+}
+
+/** resourceVersion is set once; Succeeded and Failed exclude each other and are final. */
+export const validateMigrationStatus: StatusValidator<StorageVersionMigration> = (next, current, context) => {
+  const errors = new FieldErrors(context.gates);
   const { resourceVersion: version = "", conditions = null } = next.status;
   const before = current.status.resourceVersion;
   const at = "status.resourceVersion";

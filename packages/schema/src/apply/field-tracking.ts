@@ -271,7 +271,7 @@ class KindVersion implements TrackedVersion {
 
   constructor(schema: SchemaRegistry, resource: ResourceTable, subresource: string) {
     this.apiVersion = apiVersionOf(resource.group, resource.version);
-    this.ignored = ignoredFields(resource, subresource);
+    this.ignored = ignoredFields(resource, subresource, schema.gates);
     this.kind = schema.kindOf(resource);
     this.#schema = schema;
     this.#resource = resource;

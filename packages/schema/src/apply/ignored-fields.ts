@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import type { IgnoredFields } from "@quorate/object";
 import type { ResourceTable } from "../kind.ts";
 
@@ -68,18 +69,27 @@ function newFields(): Fields {
 }
 
 /** The fields that are not tracked for a write of the object (`""`) or of a subresource. */
-export function ignoredFields(resource: ResourceTable, subresource: string): IgnoredFields {
+export function ignoredFields(
+  resource: ResourceTable,
+  subresource: string,
+  gates = DEFAULT_FEATURE_GATES,
+): IgnoredFields {
   const fields = newFields();
-  for (const path of resetPaths(resource, subresource)) ignore(fields, path.split("."));
+  for (const path of resetPaths(resource, subresource, gates)) ignore(fields, path.split("."));
   return fields;
 }
 
-function resetPaths(resource: ResourceTable, subresource: string): readonly string[] {
+function resetPaths(resource: ResourceTable, subresource: string, gates: FeatureGates): readonly string[] {
   const kind = `${resource.group}/${resource.kind}`;
   const special = SPECIAL[`${kind} ${subresource}`];
   if (special !== undefined) return special;
+  if (kind === "networking.k8s.io/ServiceCIDR" && !gates.hasChange("ServiceCIDRStatusWiped")) return [];
   if (subresource !== "status") return resource.hasStatus ? ["status"] : [];
-  const isKept = resource.customKind !== undefined || METADATA_KEPT_BY_STATUS.has(kind);
+  if (kind === "resource.k8s.io/ResourceClaim" && !gates.hasChange("ClaimStatusIgnoresMetadata"))
+    return ["spec"];
+  const isKept = resource.customKind
+    ? gates.hasChange("CustomStatusIgnoresMetadata")
+    : METADATA_KEPT_BY_STATUS.has(kind);
   return isKept ? ["spec", "metadata"] : ["spec"];
 }
 

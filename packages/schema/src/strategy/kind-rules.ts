@@ -2,6 +2,8 @@
  * What a kind adds to the generic strategy: one `KindRules` a kind; what it leaves out is generic. All
  * functions are pure; `prepare…` change their first argument in place.
  */
+
+import type { ReleaseChange } from "@quorate/base/feature-gates";
 import type { FieldError, KubernetesObject } from "@quorate/object";
 import type { NameCheck } from "../validation/metadata.ts";
 import type { KindStrategy, StrategyContext, SubresourceName } from "./kind-strategy.ts";
@@ -14,10 +16,14 @@ export interface KindRules<T = KubernetesObject> {
   checkNameOf?(object: T, context: StrategyContext): NameCheck;
   /** An update checks generateName as a create does; otherwise it only has to fit a URL path. */
   readonly checksNameOnUpdate?: boolean;
+  /** The same, only in releases without this change. */
+  readonly checksNameOnUpdateBefore?: ReleaseChange;
   /** Top-level fields whose change increments metadata.generation, `*` for all; absent: no generation. */
   readonly generationOf?: readonly string[];
   /** The client's status is kept on create (nodes). */
   readonly keepsStatus?: boolean;
+  /** In releases without this change, a create or update of the object writes its status too. */
+  readonly writesStatusBefore?: ReleaseChange;
   /** New objects have no status, where others get their kind's zero one. */
   readonly startsWithoutStatus?: boolean;
   /** Finalizers need no domain in their name. */

@@ -83,10 +83,15 @@ export class RuleStrategy implements KindStrategy {
 
   prepareForCreate(object: KubernetesObject, context: StrategyContext): void {
     const { generationOf, keepsStatus, prepareCreate } = this.#rules;
-    if (this.#resource.hasStatus && !keepsStatus) this.#resetStatus(object);
+    if (this.#guardsStatus(context) && !keepsStatus) this.#resetStatus(object);
     if (generationOf) object.metadata.generation = 1;
     this.#rules.dropDisabledFields?.(object, undefined, context);
     prepareCreate?.(object, context);
+  }
+
+  #guardsStatus({ gates }: StrategyContext): boolean {
+    const change = this.#rules.writesStatusBefore;
+    return this.#resource.hasStatus && (change === undefined || gates.hasChange(change));
   }
 
   /** Custom resources start without a status, built-in kinds with their zero one. */
@@ -111,7 +116,7 @@ export class RuleStrategy implements KindStrategy {
 
   #prepareMain(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
     const { generationOf, prepareUpdate } = this.#rules;
-    if (this.#resource.hasStatus) setOrDelete(next, "status", current.status);
+    if (this.#guardsStatus(context)) setOrDelete(next, "status", current.status);
     prepareUpdate?.(next, current, context);
     if (generationOf && generationOf.length > 0 && changed(next, current, generationOf)) {
       next.metadata.generation = (current.metadata.generation ?? 0) + 1;
@@ -131,19 +136,21 @@ export class RuleStrategy implements KindStrategy {
 
   validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
     const { validate } = this.#rules;
-    const errors = this.#validateMetadata(object, this.#nameCheckOf(object, context));
+    const errors = this.#validateMetadata(object, this.#nameCheckOf(object, context), context);
     return validate ? errors.concat(collectErrors(() => validate(object, context))) : errors;
   }
 
   validateUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
+    const { gates } = context;
+    const { checksNameOnUpdate, checksNameOnUpdateBefore: change } = this.#rules;
     const checksName =
       (next.metadata.generateName !== current.metadata.generateName || this.#rules.checkNameOf) &&
-      this.#rules.checksNameOnUpdate &&
+      (checksNameOnUpdate || (change && !gates.hasChange(change))) &&
       context.subresource === "";
     const errors = dedupe([
-      ...this.#validateMetadata(next, pathSegmentName),
-      ...(checksName ? this.#validateMetadata(next, this.#nameCheckOf(next, context)) : []),
-      ...validateMetadataUpdate(next.metadata, current.metadata),
+      ...this.#validateMetadata(next, pathSegmentName, context),
+      ...(checksName ? this.#validateMetadata(next, this.#nameCheckOf(next, context), context) : []),
+      ...validateMetadataUpdate(next.metadata, current.metadata, gates),
     ]);
     return errors.concat(collectErrors(() => this.#validateByKind(next, current, context)));
   }
@@ -152,8 +159,12 @@ export class RuleStrategy implements KindStrategy {
     return this.#rules.checkNameOf?.(object, context) ?? this.#rules.checkName ?? subdomainName;
   }
 
-  #validateMetadata({ metadata }: KubernetesObject, checkName: NameCheck): FieldError[] {
-    const errors = validateMetadata(metadata, this.#resource.namespaced, checkName);
+  #validateMetadata(
+    { metadata }: KubernetesObject,
+    checkName: NameCheck,
+    { gates }: StrategyContext,
+  ): FieldError[] {
+    const errors = validateMetadata(metadata, this.#resource.namespaced, checkName, gates);
     if (this.#allowsAnyFinalizer || !metadata.finalizers) return errors;
     return errors.concat(validateFinalizerNames(metadata.finalizers, "metadata.finalizers"));
   }

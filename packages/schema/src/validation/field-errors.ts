@@ -3,6 +3,8 @@
  * `field` is the path of the value (`spec.containers[0].name`); each check adds errors with kube-apiserver's
  * messages, and nothing for a valid value.
  */
+
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import {
   checkDns1123Label,
   checkDns1123Subdomain,
@@ -69,6 +71,12 @@ export function collectErrors(validate: () => FieldError[]): FieldError[] {
 /** To be used within `collectErrors`. */
 export class FieldErrors {
   readonly list: FieldError[] = [];
+  /** Decide the form of errors that changed with a release. */
+  readonly gates: FeatureGates;
+
+  constructor(gates = DEFAULT_FEATURE_GATES) {
+    this.gates = gates;
+  }
 
   /** Safety: it throws rather than drops errors, for callers filter the list and may be left with none. */
   #add(error: FieldError): void {
@@ -137,7 +145,7 @@ export class FieldErrors {
   driverName(field: string, name: string): void {
     if (name === "") {
       this.required(field);
-      return;
+      if (this.gates.hasChange("EmptyDriverNameOnce")) return;
     }
     if (name.length > DRIVER_NAME_MAX) this.tooLong(field, DRIVER_NAME_MAX);
     for (const detail of checkDns1123Subdomain(name.toLowerCase())) this.invalid(field, name, detail);

@@ -2,6 +2,8 @@
  * Validation of ObjectMeta, in kube-apiserver's order of errors: names, namespace, labels, annotations, owner
  * references, finalizers, managed fields; on update also the immutable fields.
  */
+
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import {
   checkDns1035Label,
   checkDns1123Label,
@@ -43,7 +45,12 @@ const SUBRESOURCE_BYTES_MAX = 256;
 export const IMMUTABLE = "field is immutable";
 
 /** Metadata of an object that is created (also run on update, with `pathSegmentName`). */
-export function validateMetadata(meta: ObjectMeta, namespaced: boolean, checkName: NameCheck): FieldError[] {
+export function validateMetadata(
+  meta: ObjectMeta,
+  namespaced: boolean,
+  checkName: NameCheck,
+  gates = DEFAULT_FEATURE_GATES,
+): FieldError[] {
   const errors: FieldError[] = [];
   if (meta.generateName) {
     for (const text of checkName(meta.generateName, true)) {
@@ -56,7 +63,7 @@ export function validateMetadata(meta: ObjectMeta, namespaced: boolean, checkNam
   validateGeneration(meta, errors);
   validateLabels(meta.labels, "metadata.labels", errors);
   validateAnnotations(meta.annotations, "metadata.annotations", errors);
-  validateOwners(meta.ownerReferences, errors);
+  validateOwners(meta.ownerReferences, errors, gates);
   validateFinalizers(meta.finalizers, errors);
   validateManagedFields(meta, errors);
   return errors;
@@ -72,7 +79,11 @@ const FIXED_FIELDS = [
 ] as const;
 
 /** What an update may not change in the metadata. */
-export function validateMetadataUpdate(next: ObjectMeta, current: ObjectMeta): FieldError[] {
+export function validateMetadataUpdate(
+  next: ObjectMeta,
+  current: ObjectMeta,
+  gates = DEFAULT_FEATURE_GATES,
+): FieldError[] {
   const errors: FieldError[] = [];
   if (current.deletionTimestamp) {
     const known = new Set(current.finalizers);
@@ -101,7 +112,7 @@ export function validateMetadataUpdate(next: ObjectMeta, current: ObjectMeta): F
   }
   validateLabels(next.labels, "metadata.labels", errors);
   validateAnnotations(next.annotations, "metadata.annotations", errors);
-  validateOwners(next.ownerReferences, errors);
+  validateOwners(next.ownerReferences, errors, gates);
   validateManagedFields(next, errors);
   return errors;
 }
@@ -151,19 +162,26 @@ export function validateAnnotations(
   if (bytes > ANNOTATIONS_BYTES_MAX) errors.push(tooLong(field, ANNOTATIONS_BYTES_MAX));
 }
 
-function validateOwners(owners: readonly OwnerReference[] | undefined, errors: FieldError[]): void {
+function validateOwners(
+  owners: readonly OwnerReference[] | undefined,
+  errors: FieldError[],
+  gates: FeatureGates,
+): void {
   if (!owners) return;
+  const isIndexed = gates.hasChange("IndexedOwnerErrors");
+  const empty = (at: string) =>
+    isIndexed ? required(at, "must not be empty") : invalid(at, "", "must not be empty");
   let controller = "";
   owners.forEach((owner, index) => {
     if (errors.length > ERRORS_MAX) return;
-    const field = `metadata.ownerReferences[${index}]`;
+    const field = isIndexed ? `metadata.ownerReferences[${index}]` : "metadata.ownerReferences";
     const parts = (owner.apiVersion ?? "").split("/");
-    if (!owner.apiVersion) errors.push(required(`${field}.apiVersion`, "must not be empty"));
+    if (!owner.apiVersion) errors.push(empty(`${field}.apiVersion`));
     else if (parts.length > 2 || parts.at(-1) === "") {
       errors.push(invalid(`${field}.apiVersion`, owner.apiVersion, "must be <group>/<version> or <version>"));
     }
     for (const key of ["kind", "name", "uid"] as const) {
-      if (!owner[key]) errors.push(required(`${field}.${key}`, "must not be empty"));
+      if (!owner[key]) errors.push(empty(`${field}.${key}`));
     }
     if (owner.apiVersion === "v1" && owner.kind === "Event") {
       errors.push(invalid(field, owner, "/v1, Kind=Event is disallowed from being an owner"));

@@ -170,6 +170,7 @@ export async function openApiServer(
     serverId: settings.serverId ?? "",
     rbac,
     node: new NodeAuthorizer(references, schema.gates),
+    showsNames: schema.gates.hasChange("AuthorizerNamesInReasons"),
     ...authorizationSource(settings.access?.authorization),
   });
   const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log, metrics);

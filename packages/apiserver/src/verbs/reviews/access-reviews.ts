@@ -20,20 +20,23 @@ const ONE_OF = "exactly one of nonResourceAttributes or resourceAttributes must 
 
 /** Checks the caller's own access. */
 export function selfSubjectAccessReview(request: ResourceRequest): Promise<void> {
-  return serveReview(request, (review) => decide(request, review, request.user, specErrors(review)));
+  return serveReview(request, (review) => decide(request, review, request.user, specErrors(request, review)));
 }
 
 /** Checks the access of the user named in the review. */
 export function subjectAccessReview(request: ResourceRequest): Promise<void> {
   return serveReview(request, (review) => {
-    return decide(request, review, subjectOf(review), [...specErrors(review), ...subjectErrors(review)]);
+    return decide(request, review, subjectOf(review), [
+      ...specErrors(request, review),
+      ...subjectErrors(review),
+    ]);
   });
 }
 
 /** Checks the access of the user named in the review, only in the path's namespace. */
 export function localSubjectAccessReview(request: ResourceRequest): Promise<void> {
   return serveReview(request, (review) => {
-    const errors = [...specErrors(review), ...subjectErrors(review)];
+    const errors = [...specErrors(request, review), ...subjectErrors(review)];
     const namespace = stringIn(objectIn(review.spec, "resourceAttributes"), "namespace");
     if (hasField(review.spec, "resourceAttributes") && namespace !== request.namespace) {
       errors.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
@@ -102,11 +105,20 @@ function metadataErrors({ metadata }: KubernetesObject, isNamespaced: boolean): 
   return [invalid("metadata", shown, isNamespaced ? "must be empty except for namespace" : "must be empty")];
 }
 
-function specErrors({ spec }: KubernetesObject): FieldError[] {
+function specErrors({ api }: ResourceRequest, { spec }: KubernetesObject): FieldError[] {
   const isResource = hasField(spec, "resourceAttributes");
   const isOther = hasField(spec, "nonResourceAttributes");
   if (isResource !== isOther) return [];
-  return [invalid("spec", isOther ? objectIn(spec, "nonResourceAttributes") : null, ONE_OF)];
+  const given = isOther ? objectIn(spec, "nonResourceAttributes") : null;
+  if (api.schema.gates.hasChange("AccessReviewUnionError")) return [invalid("spec", given, ONE_OF)];
+  if (!isOther) return [invalid("spec.resourceAttributes", null, ONE_OF)];
+  return [
+    invalid(
+      "spec.nonResourceAttributes",
+      given,
+      "cannot be specified in combination with resourceAttributes",
+    ),
+  ];
 }
 
 function subjectErrors({ spec }: KubernetesObject): FieldError[] {

@@ -89,7 +89,7 @@ const RESOURCE_RULES: Readonly<Record<string, Rule>> = lookupTable({
   "certificates.k8s.io/clustertrustbundles": ({ gates }, _node, { verb, subresource }) =>
     gates.isEnabled("ClusterTrustBundle") && subresource === "" && READING.has(verb) ? ALLOW : NO_OPINION,
   "storage.k8s.io/csinodes": ({ gates }, node, { verb, subresource, name }) => {
-    if (subresource === "status") {
+    if (subresource === "status" && gates.hasChange("CSINodeStatus")) {
       if (!gates.isEnabled("CSIVolumeHealth"))
         return because("CSINode status access requires CSIVolumeHealth feature");
       if (verb !== "get" && verb !== "update" && verb !== "patch")

@@ -15,7 +15,7 @@ import type {
   Validation,
 } from "@quorate/schema/api/admissionregistration/v1";
 import { internalForm } from "../../generic/internal-form.ts";
-import { validateConditions } from "../../generic/validation.ts";
+import { type Gated, validateConditions } from "../../generic/validation.ts";
 import { type PolicySpec, SpecExpressions } from "./expressions.ts";
 import {
   validateMatchConditions,
@@ -194,8 +194,12 @@ function validateMutation(
 }
 
 /** Validates the type-checking warnings, whose fieldRef is a JSONPath, and the conditions. */
-export function validatePolicyStatus({ status }: ValidatingAdmissionPolicy): FieldError[] {
-  const errors = new FieldErrors();
+export function validatePolicyStatus(
+  { status }: ValidatingAdmissionPolicy,
+  _current: unknown,
+  context: Gated,
+): FieldError[] {
+  const errors = new FieldErrors(context.gates);
   status.typeChecking?.expressionWarnings?.forEach((warning, index) => {
     const at = `status.typeChecking.expressionWarnings[${index}]`;
     errors.requiredString(warning, "warning", at);

@@ -5,6 +5,7 @@
 import { type FieldError, omitted, parseTime, semanticEqual } from "@quorate/object";
 import { FieldErrors, IMMUTABLE } from "@quorate/schema";
 import type { Job, JobStatus } from "@quorate/schema/api/batch/v1";
+import type { Gated } from "../../generic/validation.ts";
 import { countIndexes, sharedIndex } from "./job-indexes.ts";
 
 type ConditionType = "Complete" | "Failed" | "FailureTarget" | "SuccessCriteriaMet" | "Suspended";
@@ -23,8 +24,10 @@ class JobStatusUpdate {
   readonly #errors = new FieldErrors();
   readonly #next: Job;
   readonly #current: Job;
+  readonly #context: Gated;
 
-  constructor(next: Job, current: Job) {
+  constructor(next: Job, current: Job, context: Gated) {
+    this.#context = context;
     this.#next = next;
     this.#current = current;
   }
@@ -203,7 +206,9 @@ class JobStatusUpdate {
     }
     const isResumed = this.#was("Suspended") && hasCondition(this.#next, "Suspended", "False");
     if (old.startTime && this.#changed("startTime") && !isResumed && !spec.suspend) {
-      this.#reject("startTime", "field is immutable for unsuspended job once set");
+      if (this.#context.gates.hasChange("StartTimeImmutableError")) {
+        this.#reject("startTime", "field is immutable for unsuspended job once set");
+      } else this.#errors.required("status.startTime", "startTime cannot be removed for unsuspended job");
     }
     if (this.#was("SuccessCriteriaMet") && !this.#is("SuccessCriteriaMet")) {
       this.#reject("conditions", "cannot disable the SuccessCriteriaMet=True condition");
@@ -218,6 +223,6 @@ class JobStatusUpdate {
 }
 
 /** Field errors of a Job's new status. */
-export function validateJobStatus(next: Job, current: Job): FieldError[] {
-  return new JobStatusUpdate(next, current).run();
+export function validateJobStatus(next: Job, current: Job, context: Gated): FieldError[] {
+  return new JobStatusUpdate(next, current, context).run();
 }

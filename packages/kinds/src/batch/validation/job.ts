@@ -35,7 +35,7 @@ export const validateJob: WriteValidator<Job> = (job, current, context) => {
     for (const key of IMMUTABLE_FIELDS) errors.immutable(spec[key], current.spec[key], `spec.${key}`);
     validateSchedulingUpdate(spec, current.spec, errors);
   }
-  if (!current || context.gates.hasChange("JobHostnamesOnUpdate")) validatePodHostnames(job, errors);
+  validatePodHostnames(job, errors);
   return errors.list;
 };
 

@@ -24,11 +24,11 @@ interface Summary {
 }
 
 /** The cells of a Pod, in the order of its columns. */
-export function podCells(pod: Pod, nowMs: number): unknown[] {
+export function podCells(pod: Pod, nowMs: number, showsFailure = true): unknown[] {
   const { spec, status } = pod;
   const sidecars = new Set(spec.initContainers?.filter(isSidecar).map(({ name }) => name));
   const total = (spec.containers?.length ?? 0) + sidecars.size;
-  const summary = summarize(pod, sidecars);
+  const summary = summarize(pod, sidecars, showsFailure);
   const recent = summary.restarts > 0 && summary.lastRestart !== "";
   const restarts = recent
     ? `${summary.restarts} (${ageOf(summary.lastRestart, nowMs)} ago)`
@@ -61,7 +61,7 @@ function deletionReason(pod: Pod): string | undefined {
   return phase === "Succeeded" || phase === "Failed" ? undefined : "Terminating";
 }
 
-function summarize(pod: Pod, sidecars: ReadonlySet<string>): Summary {
+function summarize(pod: Pod, sidecars: ReadonlySet<string>, showsFailure: boolean): Summary {
   const { status } = pod;
   const summary: Summary = {
     ready: 0,
@@ -77,7 +77,7 @@ function summarize(pod: Pod, sidecars: ReadonlySet<string>): Summary {
   const initializing = readInitContainers(pod, sidecars, summary, ofSidecars);
   if (!initializing || hasTrueCondition(pod, "Initialized")) {
     Object.assign(summary, ofSidecars);
-    readContainers(pod, summary);
+    readContainers(pod, summary, showsFailure);
   }
   return summary;
 }
@@ -122,7 +122,7 @@ function exitReason({ reason, signal, exitCode }: ContainerStateTerminated): str
   return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 
-function readContainers(pod: Pod, summary: Summary): void {
+function readContainers(pod: Pod, summary: Summary, showsFailure: boolean): void {
   let running = false;
   let errorReason = "";
   const containers = pod.status.containerStatuses ?? [];
@@ -135,7 +135,7 @@ function readContainers(pod: Pod, summary: Summary): void {
     if (waiting !== "") summary.reason = waiting;
     else if (terminated) {
       summary.reason = exitReason(terminated);
-      if (terminated.exitCode !== 0) errorReason = summary.reason;
+      if (showsFailure && terminated.exitCode !== 0) errorReason = summary.reason;
     } else if (container.ready && state.running) {
       running = true;
       summary.ready++;

@@ -1,6 +1,7 @@
 /** Defaults of pods and of everything a pod template is made of (core/v1). */
 import { type Defaulters, type DefaultsContext, fillNil, fillZero } from "@quorate/schema";
 import type { Container, Pod, PodSpec, PodStatus, Probe, Volume } from "@quorate/schema/api/core/v1";
+import { dropInitContainerAnnotations } from "./annotations.ts";
 import { forEachContainer } from "./containers.ts";
 import { imageTag } from "./image-tag.ts";
 import { completePodResources } from "./pod-level-resources.ts";
@@ -94,11 +95,19 @@ function probe(object: Probe): void {
   fillZero(object, "failureThreshold", 3);
 }
 
+function podTemplate({ metadata }: Pick<Pod, "metadata">, { gates }: DefaultsContext): void {
+  if (!gates.hasChange("InitAnnotationsDroppedLate")) dropInitContainerAnnotations(metadata);
+}
+
 const defaultMode = (object: { defaultMode?: number }): void => fillNil(object, "defaultMode", DEFAULT_MODE);
 
 /** Defaulters of pods and their parts, by model. */
 export const podDefaults: Defaulters = {
-  "io.k8s.api.core.v1.Pod": pod,
+  "io.k8s.api.core.v1.Pod": (object, context) => {
+    podTemplate(object, context);
+    pod(object, context);
+  },
+  "io.k8s.api.core.v1.PodTemplateSpec": podTemplate,
   "io.k8s.api.core.v1.PodStatus": podStatus,
   "io.k8s.api.core.v1.PodSpec": podSpec,
   "io.k8s.api.core.v1.Container": container,

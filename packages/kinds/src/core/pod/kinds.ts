@@ -23,7 +23,8 @@ export const podKind = defineKind<Pod>({
   warnings: podWarnings,
   statusWarnings: podStatusWarnings,
   columns: "Name/name Ready Status Restarts Age IP* Node* Nominated_Node* Readiness_Gates*",
-  cells: podCells,
+  cells: (pod, nowMs) => podCells(pod, nowMs),
+  printedBefore: { change: "FailedContainerShown", cells: (pod, nowMs) => podCells(pod, nowMs, false) },
   rowConditions: podRowConditions,
 });
 

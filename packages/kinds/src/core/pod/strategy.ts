@@ -19,8 +19,10 @@ import { qosClassOf } from "./qos.ts";
 import { validateAppArmor } from "./validation/security-context.ts";
 
 /** An older kubelet that does not know these must not wipe them. */
+const EARLIER_STATUS_KEPT = ["qosClass", "observedGeneration"] as const;
 const STATUS_KEPT = [
-  ...(["qosClass", "observedGeneration", "resourceClaimStatuses"] as const),
+  ...EARLIER_STATUS_KEPT,
+  "resourceClaimStatuses" as const,
   ...(["extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses"] as const),
 ];
 const METADATA_KEPT = [
@@ -58,11 +60,11 @@ export const podStrategy: KindRules<Pod> = {
   prepareUpdate: keepResources,
 
   prepareSubresource: {
-    status(next, current) {
+    status(next, current, { gates }) {
       delete next.metadata.deletionTimestamp;
       copyField(next.metadata, current.metadata, "ownerReferences");
       dropInitContainerAnnotations(next.metadata);
-      for (const key of STATUS_KEPT)
+      for (const key of gates.hasChange("ClaimStatusesKept") ? STATUS_KEPT : EARLIER_STATUS_KEPT)
         if (next.status[key] === undefined) copyField(next.status, current.status, key);
       keepObservedGenerations(next.status, current.status);
     },

@@ -7,6 +7,7 @@ import type {
   PriorityLevelConfiguration,
   QueuingConfiguration,
 } from "@quorate/schema/api/flowcontrol/v1";
+import type { Gated } from "../../generic/validation.ts";
 import { validateMandatoryLevel } from "../mandatory-objects.ts";
 
 /** Compat: it carried a zero through flowcontrol/v1beta3, where zero meant the default. */
@@ -16,7 +17,9 @@ const QUEUES_MAX = 10_000_000;
 const HASH_BITS = 60;
 
 /** A level is Limited or Exempt; only the one named `exempt` may be Exempt. */
-export function validatePriorityLevel(level: PriorityLevelConfiguration): FieldError[] {
+export function validatePriorityLevel(level: PriorityLevelConfiguration, { gates }: Gated): FieldError[] {
+  // Earlier releases report an empty type as unsupported.
+  const ofType = { pointer: !gates.hasChange("PreciseErrorTypes") };
   const { metadata, spec } = level;
   const { type, exempt, limited } = spec;
   const errors = new FieldErrors();
@@ -32,9 +35,9 @@ export function validatePriorityLevel(level: PriorityLevelConfiguration): FieldE
     validateLendable(exempt?.lendablePercent, "spec.exempt", errors);
   } else if (type === "Limited") {
     if (exempt) errors.forbidden("spec.exempt", "must be nil if the type is Limited");
-    if (limited) validateLimited(limited, errors);
+    if (limited) validateLimited(limited, errors, ofType);
     else errors.required("spec.limited", "must not be empty when type is Limited");
-  } else errors.oneOf(spec, "type", "spec", ["Exempt", "Limited"]);
+  } else errors.oneOf(spec, "type", "spec", ["Exempt", "Limited"], ofType);
   return [...errors.list, ...validateMandatoryLevel(level)];
 }
 
@@ -48,10 +51,14 @@ function validateLendable(percent: number | undefined, field: string, errors: Fi
   errors.invalid(`${field}.lendablePercent`, percent, "must be between 0 and 100, inclusive");
 }
 
-function validateLimited(limited: LimitedPriorityLevelConfiguration, errors: FieldErrors): void {
+function validateLimited(
+  limited: LimitedPriorityLevelConfiguration,
+  errors: FieldErrors,
+  ofType: { pointer: boolean },
+): void {
   const field = "spec.limited";
   validateShares(limited.nominalConcurrencyShares, field, errors);
-  validateLimitResponse(limited.limitResponse, `${field}.limitResponse`, errors);
+  validateLimitResponse(limited.limitResponse, `${field}.limitResponse`, errors, ofType);
   validateLendable(limited.lendablePercent, field, errors);
   const { borrowingLimitPercent: borrowing = 0 } = limited;
   if (borrowing < 0) {
@@ -63,7 +70,12 @@ function validateLimited(limited: LimitedPriorityLevelConfiguration, errors: Fie
   }
 }
 
-function validateLimitResponse(response: LimitResponse, field: string, errors: FieldErrors): void {
+function validateLimitResponse(
+  response: LimitResponse,
+  field: string,
+  errors: FieldErrors,
+  ofType: { pointer: boolean },
+): void {
   const { type, queuing } = response;
   const at = `${field}.queuing`;
   if (type === "Reject") {
@@ -71,7 +83,7 @@ function validateLimitResponse(response: LimitResponse, field: string, errors: F
   } else if (type === "Queue") {
     if (queuing) validateQueuing(queuing, at, errors);
     else errors.required(at, "must not be empty if limited.limitResponse.type is Limited");
-  } else errors.oneOf(response, "type", field, ["Queue", "Reject"]);
+  } else errors.oneOf(response, "type", field, ["Queue", "Reject"], ofType);
 }
 
 function validateQueuing(

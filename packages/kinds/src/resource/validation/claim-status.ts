@@ -9,7 +9,7 @@ import type {
   ResourceClaimStatus,
 } from "@quorate/schema/api/resource/v1";
 import { validateNodeSelector } from "../../core/pod/validation/node-selector.ts";
-import { validateConditions } from "../../generic/validation.ts";
+import { type Gated, validateConditions } from "../../generic/validation.ts";
 import { RequestNames } from "./claim.ts";
 import {
   ITEMS_MAX,
@@ -42,13 +42,18 @@ export function allocatedDevices({ allocation }: ResourceClaimStatus): Set<strin
 }
 
 /** An allocation is validated when it is set, and is immutable until it is removed. */
-export function validateClaimStatus(next: ResourceClaim, current: ResourceClaim): FieldError[] {
-  const errors = new FieldErrors();
+export function validateClaimStatus(
+  next: ResourceClaim,
+  current: ResourceClaim,
+  context: Gated,
+): FieldError[] {
+  const errors = new FieldErrors(context.gates);
   const { allocation, reservedFor = [] } = next.status;
   const field = "status.reservedFor";
   validateList(reservedFor, field, errors, {
     max: RESERVED_MAX,
     keyOf: ({ uid }) => uid,
+    keyField: "uid",
     each: (consumer, at) => {
       for (const key of ["resource", "name", "uid"] as const) errors.requiredString(consumer, key, at);
     },
@@ -90,7 +95,7 @@ function validateAllocation(
       names.validate(result.request, `${at}.request`, errors);
       validateDeviceReference(result, at, errors);
       validateBindingConditions(result, at, errors);
-      validateTolerations(result, at, errors);
+      if (errors.gates.hasChange("ResultTolerationsValidated")) validateTolerations(result, at, errors);
       validateSkippedOperations(result, at, errors);
     },
   });
@@ -121,7 +126,8 @@ function validateDeviceStatuses(status: ResourceClaimStatus, errors: FieldErrors
     validateConditions(device, at, errors);
     if ((device.data ?? null) !== null) validateRawObject(device.data, `${at}.data`, errors);
     if (device.networkData) validateNetworkData(device.networkData, `${at}.networkData`, errors);
-    if (seen.has(id)) errors.duplicate(at, shown);
+    if (seen.has(id))
+      errors.duplicate(errors.gates.hasChange("DeclarativeDeviceErrors") ? at : `${at}.deviceID`, shown);
     seen.add(id);
   });
 }

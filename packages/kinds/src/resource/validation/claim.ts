@@ -99,6 +99,7 @@ class ClaimValidator {
     validateList(claim.requests, `${field}.requests`, errors, {
       max: ITEMS_MAX,
       keyOf: ({ name }) => name,
+      keyField: "name",
       each: (request, at) => this.#request(request, at),
     });
     validateList(claim.constraints, `${field}.constraints`, errors, {
@@ -124,13 +125,16 @@ class ClaimValidator {
   #request({ name, exactly, firstAvailable }: DeviceRequest, field: string): void {
     const errors = this.#errors;
     errors.label(`${field}.name`, name);
-    if (exactly && firstAvailable) errors.invalid(field, null, `${ONE_OF}, but multiple fields are set`);
-    else if (exactly) this.#devices(exactly, `${field}.exactly`, name);
-    else if (!firstAvailable) errors.required(field, ONE_OF);
-    else {
+    if (exactly && firstAvailable) {
+      errors.invalid(field, null, `${ONE_OF}, but multiple fields are set`);
+      if (this.#context.gates.hasChange("DeclarativeDeviceErrors")) return;
+    } else if (!exactly && !firstAvailable) errors.required(field, ONE_OF);
+    if (exactly) this.#devices(exactly, `${field}.exactly`, name);
+    if (firstAvailable) {
       validateList(firstAvailable, `${field}.firstAvailable`, errors, {
         max: SUBREQUESTS_MAX,
         keyOf: (subrequest) => subrequest.name,
+        keyField: "name",
         each: (subrequest, at) => {
           errors.label(`${at}.name`, subrequest.name);
           this.#devices(subrequest, at, `${name}/${subrequest.name}`);
@@ -183,21 +187,26 @@ class ClaimValidator {
 
 /** Validates a new claim. */
 export function validateClaim({ spec }: ResourceClaim, context: Gated): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(context.gates);
   new ClaimValidator(errors, context).validate(spec.devices, "spec.devices");
   return errors.list;
 }
 
 /** The spec of a claim is immutable. */
-export function validateClaimUpdate(next: ResourceClaim, current: ResourceClaim): FieldError[] {
-  const errors = new FieldErrors();
+export function validateClaimUpdate(
+  next: ResourceClaim,
+  current: ResourceClaim,
+  context: Gated,
+): FieldError[] {
+  const errors = new FieldErrors(context.gates);
+  if (!context.gates.hasChange("DeclarativeDeviceErrors")) errors.addAll(validateClaim(next, context));
   errors.immutable(next.spec, current.spec, "spec");
   return errors.list;
 }
 
 /** Validates a new template: its metadata has only labels and annotations. */
 export function validateTemplate({ spec }: ResourceClaimTemplate, context: Gated): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(context.gates);
   const { metadata } = spec;
   validateAnnotations(metadata.annotations, "spec.metadata.annotations", errors.list);
   errors.labels(metadata.labels ?? {}, "spec.metadata.labels");
@@ -214,7 +223,7 @@ export function validateTemplateUpdate(
   current: ResourceClaimTemplate,
   context: Gated,
 ): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(context.gates);
   errors.addAll(validateTemplate(next, context));
   errors.immutable(next.spec, current.spec, "spec");
   return errors.list;

@@ -1,10 +1,11 @@
 /** Validation of DeviceClasses, DeviceTaintRules and ResourcePoolStatusRequests. */
-import { checkDns1123Label, type FieldError, semanticEqual } from "@quorate/object";
+import { checkDns1123Label, checkDns1123Subdomain, type FieldError, semanticEqual } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
 import type { DeviceClass, DeviceTaintRule } from "@quorate/schema/api/resource/v1";
 import type { ResourcePoolStatusRequest } from "@quorate/schema/api/resource/v1alpha3";
 import { isExtendedResource } from "../../core/pod/validation/resources.ts";
 import { type Gated, type StatusValidator, validateConditions } from "../../generic/validation.ts";
+import { earlierSelectorOf } from "../taint-rule-conversion.ts";
 import {
   ITEMS_MAX,
   validateConfiguration,
@@ -22,7 +23,7 @@ export function validateDeviceClass(
   current: DeviceClass | undefined,
   { gates }: Gated,
 ): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(gates);
   const isKept = (key: "selectors" | "config") => current && semanticEqual(spec[key], current.spec[key]);
   validateSelectors(spec.selectors, "spec.selectors", errors, { gates, isStored: isKept("selectors") });
   const isStored = isKept("config");
@@ -39,20 +40,31 @@ function checkExtendedResourceName(name: string): string[] {
 }
 
 /** Validates the selector and the taint; `current` is absent on create. */
-export function validateTaintRule({ spec }: DeviceTaintRule, current?: DeviceTaintRule): FieldError[] {
-  const errors = new FieldErrors();
+export function validateTaintRule(
+  rule: DeviceTaintRule,
+  current: DeviceTaintRule | undefined,
+  context: Gated,
+): FieldError[] {
+  const { spec } = rule;
+  const errors = new FieldErrors(context.gates);
   const field = "spec.deviceSelector";
   const { deviceSelector: selector = {} } = spec;
   if (selector.driver !== undefined) errors.driverName(`${field}.driver`, selector.driver);
   if (selector.pool !== undefined) validatePoolName(selector.pool, `${field}.pool`, errors);
   errors.pointerString(selector, "device", field, checkDns1123Label);
+  if (!context.gates.hasChange("DeviceTaintsRevised")) {
+    const more = earlierSelectorOf(rule);
+    const isStored = current && semanticEqual(more.selectors, earlierSelectorOf(current).selectors);
+    errors.pointerString(more, "deviceClassName", field, checkDns1123Subdomain);
+    validateSelectors(more.selectors, `${field}.selectors`, errors, { gates: context.gates, isStored });
+  }
   validateTaint(spec.taint, "spec.taint", errors, current?.spec.taint);
   return errors.list;
 }
 
 /** Validates the conditions and their number. */
-export const validateTaintRuleStatus: StatusValidator<DeviceTaintRule> = ({ status }) => {
-  const errors = new FieldErrors();
+export const validateTaintRuleStatus: StatusValidator<DeviceTaintRule> = ({ status }, _current, context) => {
+  const errors = new FieldErrors(context.gates);
   validateConditions(status, "status", errors);
   const count = status.conditions?.length ?? 0;
   if (count > TAINT_CONDITIONS_MAX) errors.tooMany("status.conditions", count, TAINT_CONDITIONS_MAX);

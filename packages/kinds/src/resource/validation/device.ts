@@ -28,6 +28,7 @@ const VALUE_BYTES_MAX = 64;
 /** A domain, a slash and an identifier. */
 const NAME_LENGTH_MAX = 96;
 const TAINTS_MAX = 16;
+const EARLIER_TAINTS_MAX = 4;
 const CONSUMPTIONS_MAX = 2;
 const COUNTERS_MAX = 32;
 const NODE_FIELDS = ["nodeName", "nodeSelector", "allNodes"] as const;
@@ -42,7 +43,7 @@ export interface DevicePlace extends Gated {
 
 /** Capacities and taints are validated only if they have changed. */
 export function validateDevice(device: Device, field: string, errors: FieldErrors, place: DevicePlace): void {
-  const { old } = place;
+  const { old, gates } = place;
   const attributes = Object.entries(device.attributes ?? {});
   const capacities = Object.entries(device.capacity ?? {});
   errors.label(`${field}.name`, device.name);
@@ -56,12 +57,16 @@ export function validateDevice(device: Device, field: string, errors: FieldError
     errors.invalid(field, values, `the total number of attribute values must not exceed ${VALUES_MAX}`);
   }
   for (const [name, attribute] of attributes) {
-    validateAttributeName(name, `${field}.attributes`, errors);
+    validateAttributeName(name, keyErrorPath(`${field}.attributes`, name, errors), errors);
     validateAttribute(attribute, `${field}.attributes[${shortened(name)}]`, errors);
   }
-  if (!old || !semanticEqual(device.capacity, old.capacity, "capacity")) {
+  if (
+    !old ||
+    !gates.hasChange("UnchangedCapacityAccepted") ||
+    !semanticEqual(device.capacity, old.capacity, "capacity")
+  ) {
     for (const [name, capacity] of capacities) {
-      validateAttributeName(name, `${field}.capacity`, errors);
+      validateAttributeName(name, keyErrorPath(`${field}.capacity`, name, errors), errors);
       if (!capacity.requestPolicy) continue;
       const at = `${field}.capacity[${shortened(name)}].requestPolicy`;
       if (device.allowMultipleAllocations) validateRequestPolicy(capacity, at, errors, place);
@@ -70,12 +75,13 @@ export function validateDevice(device: Device, field: string, errors: FieldError
   }
   if (!old || !semanticEqual(device.taints, old.taints)) {
     validateList(device.taints, `${field}.taints`, errors, {
-      max: TAINTS_MAX,
+      max: gates.hasChange("DeviceTaintsRevised") ? TAINTS_MAX : EARLIER_TAINTS_MAX,
       each: (taint, at) => validateTaint(taint, at, errors),
     });
   }
   validateList(device.consumesCounters, `${field}.consumesCounters`, errors, {
-    max: CONSUMPTIONS_MAX,
+    max: gates.hasChange("CountersInOwnSlices") ? CONSUMPTIONS_MAX : Number.POSITIVE_INFINITY,
+    keyField: "counterSet",
     keyOf: ({ counterSet }) => counterSet,
     each: (consumption, at) => validateCounters(consumption, "counterSet", at, errors),
   });
@@ -87,6 +93,10 @@ export function validateDevice(device: Device, field: string, errors: FieldError
 /** Bound: an overlong key is not repeated whole in the path of each error. */
 function shortened(name: string): string {
   return name.length <= NAME_LENGTH_MAX ? name : `${name.slice(0, 47)}...${name.slice(-46)}`;
+}
+
+function keyErrorPath(map: string, name: string, { gates }: FieldErrors): string {
+  return gates.hasChange("DeviceKeyErrorsAtMap") ? map : `${map}[${shortened(name)}]`;
 }
 
 /** The number of items of a list attribute; 0 for a scalar. */
@@ -107,7 +117,9 @@ function validateAttribute(attribute: DeviceAttribute, field: string, errors: Fi
   validateList(attribute.strings, `${field}.strings`, errors, { each: validateString });
   validateList(attribute.versions, `${field}.versions`, errors, { each: validateVersion });
   const count = Object.keys(attribute).length;
-  if (count !== 1) errors.invalid(field, count === 0 ? "" : attribute, "exactly one value must be specified");
+  const oneOf = "exactly one value must be specified";
+  if (count === 0 && !errors.gates.hasChange("DeclarativeDeviceErrors")) errors.required(field, oneOf);
+  else if (count !== 1) errors.invalid(field, count === 0 ? "" : attribute, oneOf);
 }
 
 /** A counter set, or a device's consumption of one; `nameKey` is the field with the set's name. */
@@ -122,7 +134,7 @@ export function validateCounters<T extends Pick<CounterSet, "counters">>(
   const at = `${field}.counters`;
   if (names.length === 0) errors.required(at);
   else if (names.length > COUNTERS_MAX) errors.tooMany(at, names.length, COUNTERS_MAX);
-  else for (const name of names) errors.label(at, name);
+  else for (const name of names) errors.label(keyErrorPath(at, name, errors), name);
 }
 
 function validateNodeChoice(device: Device, field: string, errors: FieldErrors, place: DevicePlace): void {

@@ -118,7 +118,7 @@ function validateRange(
   }
   const second = min.add(step);
   if (second.compare(capacity) > 0) reject("step", step, `one step ${second} ${overCapacity}`);
-  if (!inMillis && !allPass(checkInt64)) return;
+  if (!inMillis && errors.gates.hasChange("RequestRangeInt64") && !allPass(checkInt64)) return;
   const units = (amount: Quantity) => (inMillis ? amount.milliValue() : amount.value());
   for (const amount of max ? [fallback, max] : [fallback]) {
     if ((units(amount) - units(min)) % units(step) === 0n) continue;

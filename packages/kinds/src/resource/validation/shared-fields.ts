@@ -29,12 +29,18 @@ const IDENTIFIER_BYTES_MAX = 32;
 const BINDING_CONDITIONS_MAX = 4;
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
 
+function effectsOf({ gates }: FieldErrors): readonly string[] {
+  return gates.hasChange("DeviceTaintsRevised") ? EFFECTS : EFFECTS.slice(0, 2);
+}
+
 /** How a list is validated. */
 export interface ListRules<T> {
   /** The items of a longer list are not validated. */
   readonly max?: number;
   /** What must be unique. */
   readonly keyOf?: (item: T) => string;
+  /** The field of the key, which earlier releases add to the path of a duplicate. */
+  readonly keyField?: string;
   readonly each: (item: T, field: string) => void;
 }
 
@@ -43,18 +49,20 @@ export function validateList<T>(
   items: readonly T[] | null | undefined,
   field: string,
   errors: FieldErrors,
-  { max = Number.POSITIVE_INFINITY, keyOf, each }: ListRules<T>,
+  { max = Number.POSITIVE_INFINITY, keyOf, keyField, each }: ListRules<T>,
 ): void {
   if (!items) return;
+  const isDeclarative = errors.gates.hasChange("DeclarativeDeviceErrors");
   if (items.length > max) {
     errors.tooMany(field, items.length, max);
-    return;
+    if (isDeclarative) return;
   }
   for (const [at, item] of items.entries()) each(item, `${field}[${at}]`);
   if (keyOf === undefined) return;
+  const keyPath = keyField === undefined || isDeclarative ? "" : `.${keyField}`;
   const seen = new Set<string>();
   for (const [at, key] of items.map(keyOf).entries()) {
-    if (seen.has(key)) errors.duplicate(`${field}[${at}]`, key);
+    if (seen.has(key)) errors.duplicate(`${field}[${at}]${keyPath}`, key);
     seen.add(key);
   }
 }
@@ -70,14 +78,21 @@ export function validatePoolName(name: string, field: string, errors: FieldError
 
 /** The name of an attribute or capacity: `[domain/]identifier`. */
 export function validateAttributeName(name: string, field: string, errors: FieldErrors): void {
+  const isDeclarative = errors.gates.hasChange("DeclarativeDeviceErrors");
+  const empty = (detail: string) =>
+    isDeclarative ? errors.invalid(field, "", detail) : errors.required(field, detail);
+  if (name === "" && !isDeclarative) {
+    empty("name required");
+    return;
+  }
   const parts = name.split("/", 3);
   // Compat: kube-apiserver accepts any name with several slashes.
   if (parts.length > 2) return;
   const identifier = parts.pop()!;
   const [domain] = parts;
-  if (domain === "") errors.invalid(field, "", "the domain must not be empty");
+  if (domain === "") empty("the domain must not be empty");
   else if (domain !== undefined) errors.driverName(field, domain);
-  if (domain !== undefined && identifier === "") errors.invalid(field, "", "the name must not be empty");
+  if (domain !== undefined && identifier === "") empty("the name must not be empty");
   else {
     if (Buffer.byteLength(identifier) > IDENTIFIER_BYTES_MAX) errors.tooLong(field, IDENTIFIER_BYTES_MAX);
     errors.string(field, identifier, checkCIdentifier);
@@ -87,7 +102,7 @@ export function validateAttributeName(name: string, field: string, errors: Field
 /** An attribute name that has its domain. */
 export function validateFullyQualifiedName(name: string, field: string, errors: FieldErrors): void {
   validateAttributeName(name, field, errors);
-  if (name.includes("/")) return;
+  if (name.includes("/") || (name === "" && !errors.gates.hasChange("DeclarativeDeviceErrors"))) return;
   errors.invalid(field, name, "a fully qualified name must be a domain and a name separated by a slash");
 }
 
@@ -177,7 +192,7 @@ export function validateTaint(
 ): void {
   errors.qualifiedName(`${field}.key`, taint.key);
   errors.optionalString(taint, "value", field, checkLabelValue);
-  if (taint.effect !== old?.effect) errors.oneOf(taint, "effect", field, EFFECTS);
+  if (taint.effect !== old?.effect) errors.oneOf(taint, "effect", field, effectsOf(errors));
 }
 
 /** The tolerations of a request or an allocation result at `field`. */
@@ -195,7 +210,7 @@ export function validateTolerations(
     else if (operator === "Exists" && value) {
       errors.invalid(`${at}.value`, value, "must be empty for operator `Exists`");
     }
-    errors.oneOf(toleration, "effect", at, EFFECTS, { optional: true });
+    errors.oneOf(toleration, "effect", at, effectsOf(errors), { optional: true });
   });
 }
 

@@ -5,6 +5,7 @@ import type { Device, ResourceSlice, ResourceSliceSpec } from "@quorate/schema/a
 import { validateNodeSelector } from "../../core/pod/validation/node-selector.ts";
 import type { Gated } from "../../generic/validation.ts";
 import { listLengthOf, validateCounters, validateDevice } from "./device.ts";
+import { validateLocalCounters } from "./local-counters.ts";
 import {
   validateFullyQualifiedName,
   validateList,
@@ -24,7 +25,7 @@ export function validateSlice(
   current: ResourceSlice | undefined,
   { gates }: Gated,
 ): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(gates);
   const { pool, devices, sharedCounters } = spec;
   errors.driverName("spec.driver", spec.driver);
   validatePoolName(pool.name, "spec.pool.name", errors);
@@ -40,19 +41,23 @@ export function validateSlice(
     errors.immutable(spec.nodeName, current.spec.nodeName, "spec.nodeName");
   }
   validateNodeChoice(spec, errors);
-  if (sharedCounters && devices) {
+  const hasOwnSlices = gates.hasChange("CountersInOwnSlices");
+  if (!hasOwnSlices) validateLocalCounters(spec, errors);
+  else if (sharedCounters && devices) {
     errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
   }
   const before = new Map(current?.spec.devices?.map((device) => [device.name, device]));
   const choosesNodes = spec.perDeviceNodeSelection === true;
   validateList(devices, "spec.devices", errors, {
-    max: devices?.some(isAdvanced) ? ADVANCED_DEVICES_MAX : DEVICES_MAX,
+    keyField: "name",
+    max: hasOwnSlices && devices?.some(isAdvanced) ? ADVANCED_DEVICES_MAX : DEVICES_MAX,
     keyOf: ({ name }) => name,
     each: (device, at) =>
       validateDevice(device, at, errors, { old: before.get(device.name), choosesNodes, gates }),
   });
   validateList(sharedCounters, "spec.sharedCounters", errors, {
-    max: COUNTER_SETS_MAX,
+    keyField: "name",
+    max: hasOwnSlices ? COUNTER_SETS_MAX : Number.POSITIVE_INFINITY,
     keyOf: ({ name }) => name,
     each: (set, at) => validateCounters(set, "name", at, errors),
   });

@@ -12,6 +12,7 @@ import type {
 import { ACCESS_MODES } from "../../core/persistent-volume/claim-spec-validation.ts";
 import {
   checkConditionReason,
+  type Gated,
   hasInvalidSelectorValue,
   validateLabelSelector,
 } from "../../generic/validation.ts";
@@ -77,8 +78,8 @@ export function validateCsiDriverUpdate(next: CSIDriver, { spec: old }: CSIDrive
 }
 
 /** Each driver is listed once, with the node's ID and its topology keys. */
-export function validateCsiNode({ spec }: CSINode): FieldError[] {
-  const errors = new FieldErrors();
+export function validateCsiNode({ spec }: CSINode, { gates }: Gated): FieldError[] {
+  const errors = new FieldErrors(gates);
   const names = new Set<string>();
   spec.drivers?.forEach(({ name, nodeID, allocatable, topologyKeys }, index) => {
     const at = `spec.drivers[${index}]`;
@@ -122,7 +123,7 @@ export function validateCsiNodeUpdate(
     const old = before.get(driver.name);
     if (old) errors.immutable(fixedPart(driver), fixedPart(old), "spec.drivers");
   }
-  return [...validateCsiNode(next), ...errors.list];
+  return [...validateCsiNode(next, { gates }), ...errors.list];
 }
 
 /** The health of each driver's storage backend. */

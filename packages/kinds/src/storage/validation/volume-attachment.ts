@@ -7,13 +7,14 @@ import type {
   VolumeAttachmentStatus,
 } from "@quorate/schema/api/storage/v1";
 import { validateInlineVolumeSpec } from "../../core/persistent-volume/validation.ts";
+import type { Gated } from "../../generic/validation.ts";
 
 const METADATA_BYTES_MAX = 256 * 1024;
 const MESSAGE_BYTES_MAX = 1024;
 
 /** The spec and the status. */
-export function validateVolumeAttachment({ spec, status }: VolumeAttachment): FieldError[] {
-  const errors = new FieldErrors();
+export function validateVolumeAttachment({ spec, status }: VolumeAttachment, { gates }: Gated): FieldError[] {
+  const errors = new FieldErrors(gates);
   errors.driverName("spec.attacher", spec.attacher);
   validateSource(spec.source, errors);
   errors.subdomain("spec.nodeName", spec.nodeName);
@@ -57,8 +58,9 @@ function validateStatus(status: VolumeAttachmentStatus | undefined, errors: Fiel
 export function validateVolumeAttachmentUpdate(
   next: VolumeAttachment,
   current: VolumeAttachment,
+  context: Gated,
 ): FieldError[] {
   const errors = new FieldErrors();
   errors.immutable(next.spec, current.spec, "spec");
-  return [...validateVolumeAttachment(next), ...errors.list];
+  return [...validateVolumeAttachment(next, context), ...errors.list];
 }

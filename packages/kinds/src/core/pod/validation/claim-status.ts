@@ -27,7 +27,8 @@ export function validateClaimStatuses(status: PodStatus, spec: PodSpec, errors: 
       }
       if (seen.has(name)) errors.duplicate(`${at}.name`, name);
       seen.add(name);
-      errors.pointerString(claim, "resourceClaimName", at, checkDns1123Subdomain);
+      const key = errors.gates.hasChange("ClaimStatusNamePath") ? "resourceClaimName" : "name";
+      if (claim.resourceClaimName !== undefined) errors.subdomain(`${at}.${key}`, claim.resourceClaimName);
     });
   }
   if (status.extendedResourceClaimStatus)

@@ -33,7 +33,7 @@ export function validatePodTemplateObject(
   context: StrategyContext,
   current?: PodTemplate,
 ): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(context.gates);
   validatePodTemplate(template, "template", errors, context, current?.template);
   return errors.list;
 }
@@ -62,7 +62,7 @@ export function validatePodFields(pod: Pod, errors: FieldErrors, options: PodOpt
 
 /** A pod as it is created. */
 export function validatePod(pod: Pod, { gates }: StrategyContext): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(gates);
   const { spec } = pod;
   validatePodFields(pod, errors, new PodOptions(gates));
   if (spec.ephemeralContainers) errors.forbidden("spec.ephemeralContainers", "cannot be set on create");

@@ -24,7 +24,7 @@ const IMAGE_REF_BYTES_MAX = 256;
 
 /** Field errors of a pod's new status. */
 export function validatePodStatus(next: Pod, current: Pod, { gates }: StrategyContext): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(gates);
   const options = new PodOptions(gates, current);
   const [{ spec, status }, before] = [next, current.status];
   validateAnnotationUpdates(next, current, errors);
@@ -117,7 +117,7 @@ function validatePodIps(
   gates: Gates,
 ): void {
   if (podIPs) validateIps(podIPs, before.podIPs, "status.podIPs", errors, gates);
-  if (!podIP !== !podIPs) {
+  if (!podIP !== !podIPs && gates.hasChange("PodIPsPaired")) {
     errors.invalid(
       "status.podIPs",
       shownIps(podIPs),
