@@ -70,7 +70,7 @@ export const RELEASE_CHANGES = {
   TaintTimeReset: 36,
   /** OpenAPI names DeleteOptions and WatchEvent only in the API versions of the document. */
   OpenAPIOwnVersionsOnly: 36,
-  /** The error about an attribute's, capacity's or counter's name has the path of the map, not of the entry. */
+  /** An invalid name of an attribute, capacity or counter has the path of the map, not of the entry. */
   DeviceKeyErrorsAtMap: 36,
   /** The error about a pod's resourceClaimName in its status names that field, not `name`. */
   ClaimStatusNamePath: 36,

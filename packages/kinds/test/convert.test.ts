@@ -1,8 +1,10 @@
+import { FeatureGates } from "@quorate/base/feature-gates";
 import type { JsonObject } from "@quorate/object";
 import { parseApiVersion } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { convert } from "../src/convert.ts";
+import { loadReleaseDifferences } from "../src/index.ts";
 import { type DecodeRow, readFixture } from "./support/fixture.ts";
 
 const schema = builtinSchema();
@@ -44,4 +46,42 @@ test("versions of one shape differ in nothing but apiVersion", (t) => {
   };
   const converted = convert(schema, bundle, { group: "certificates.k8s.io", version: "v1beta1" });
   t.deepEqual(converted, { ...bundle, apiVersion: "certificates.k8s.io/v1beta1" });
+});
+
+test("the fields of 1.34's alpha versions that v1 lacks survive storage", async (t) => {
+  const gates = new FeatureGates({ version: { release: 34, emulated: 34, minCompatibility: 33 } });
+  const earlier = builtinSchema({
+    gates,
+    differences: await loadReleaseDifferences(34),
+    isEnabled: () => true,
+  });
+  const metadata = { name: "a", annotations: { own: "kept" } };
+  const objects = [
+    {
+      kind: "DeviceTaintRule",
+      apiVersion: "resource.k8s.io/v1alpha3",
+      metadata,
+      spec: {
+        deviceSelector: { deviceClassName: "gpu", pool: "p", selectors: [{ cel: { expression: "true" } }] },
+        taint: { key: "k", effect: "NoSchedule" },
+      },
+    },
+    {
+      kind: "StorageVersionMigration",
+      apiVersion: "storagemigration.k8s.io/v1alpha1",
+      metadata,
+      spec: { resource: { group: "apps", version: "v1", resource: "deployments" }, continueToken: "t" },
+      status: {
+        conditions: [
+          { type: "Running", status: "True", lastUpdateTime: "2020-01-01T00:00:00Z", reason: "R" },
+        ],
+      },
+    },
+  ];
+  for (const object of objects) {
+    const own = parseApiVersion(object.apiVersion)!;
+    const stored = convert(earlier, object, { group: own.group, version: "v1" });
+    t.notDeepEqual(stored.spec, object.spec);
+    t.deepEqual(convert(earlier, stored, own), object);
+  }
 });

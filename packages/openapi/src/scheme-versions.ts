@@ -1,6 +1,6 @@
 /**
- * The API versions that kube-apiserver registers, served or not, in releases without `OpenAPIOwnVersionsOnly`.
- * Their documents name DeleteOptions and WatchEvent in each of them.
+ * The API versions that kube-apiserver registers, served or not, in releases without the change
+ * `OpenAPIOwnVersionsOnly`. Their documents name DeleteOptions and WatchEvent in each of them.
  */
 import type { FeatureGates } from "@quorate/base/feature-gates";
 
