@@ -2,12 +2,12 @@
  * Fields of an earlier release's API version that the stored version lacks. They are stored as JSON in an
  * annotation, which conversion back to that version removes.
  */
-import { isObject, type JsonObject, type ObjectMeta, objectJson } from "@quorate/object";
+import { isObject, type JsonObject, type ObjectMeta, objectJson, parseJson } from "@quorate/object";
 
 /** The fields in the annotation `key`; none if it is absent or holds no JSON object. */
 export function annotatedFields({ annotations }: ObjectMeta, key: string): JsonObject {
   try {
-    const fields: unknown = JSON.parse(annotations?.[key] ?? "{}");
+    const fields: unknown = parseJson(annotations?.[key] ?? "{}");
     return isObject(fields) ? (fields as JsonObject) : {};
   } catch {
     return {};

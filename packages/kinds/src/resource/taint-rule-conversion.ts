@@ -1,4 +1,5 @@
 /** Conversion of DeviceTaintRules in v1alpha3, whose selector had two more fields in earlier releases. */
+import { lookupTable } from "@quorate/base";
 import type { DeviceSelector, DeviceTaintRule } from "@quorate/schema/api/resource/v1";
 import type { Conversion } from "../api-group.ts";
 import { annotatedFields, withAnnotatedFields } from "../generic/annotated-fields.ts";
@@ -29,7 +30,7 @@ function whereShapesDiffer(convert: (rule: DeviceTaintRule) => DeviceTaintRule):
 }
 
 /** By `Kind from to`. */
-export const taintRuleConversions: Record<string, Conversion> = {
+export const taintRuleConversions: Record<string, Conversion> = lookupTable({
   "DeviceTaintRule resource.k8s.io/v1alpha3 resource.k8s.io/v1": whereShapesDiffer(toV1),
   "DeviceTaintRule resource.k8s.io/v1 resource.k8s.io/v1alpha3": whereShapesDiffer(fromV1),
-};
+});

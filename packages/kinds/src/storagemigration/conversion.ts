@@ -1,4 +1,5 @@
 /** Conversion of StorageVersionMigrations in v1alpha1, whose spec has a version and a continue token. */
+import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import type { StorageVersionMigration } from "@quorate/schema/api/storagemigration/v1";
 import type { Conversion } from "../api-group.ts";
@@ -42,7 +43,7 @@ const fromV1: Conversion = (_schema, object) => {
 };
 
 /** By `Kind from to`. */
-export const storagemigrationConversions: Record<string, Conversion> = {
+export const storagemigrationConversions: Record<string, Conversion> = lookupTable({
   "StorageVersionMigration storagemigration.k8s.io/v1alpha1 storagemigration.k8s.io/v1": toV1,
   "StorageVersionMigration storagemigration.k8s.io/v1 storagemigration.k8s.io/v1alpha1": fromV1,
-};
+});
