@@ -16,6 +16,7 @@ test(`three members go from 1.${FROM} to the next release and back, and lose not
   const apis: RunningApi[] = [];
   const clients: PlaneClient[] = [];
   const listeners = new Set<() => void>();
+  const minors: number[] = [];
   let leader = 0;
   const lead = (index: number): void => {
     leader = index % 3;
@@ -39,6 +40,7 @@ test(`three members go from 1.${FROM} to the next release and back, and lose not
       },
     });
     apis[index] = api;
+    minors[index] = minor;
     await api.bootstrapped();
     clients[index]?.close();
     clients[index] = new PlaneClient(api.server.url, keys.authority.certificate, keys.admin);
@@ -55,12 +57,19 @@ test(`three members go from 1.${FROM} to the next release and back, and lose not
   const members = {
     clients,
     restart: async (index: number, minor: number) => {
-      if (leader === index) lead(index + 1);
+      // As in a member, the controllers stop before the leadership moves.
       await apis[index]!.stop();
+      if (leader === index) lead(index + 1);
       await start(index, minor);
     },
-    // To a member of the other version.
-    killLeader: async () => lead(leader === 2 ? 0 : 2),
+    // A leader that ran on could undo its successor's bootstrap, until the next one a minute later.
+    killLeader: async () => {
+      const killed = leader;
+      await apis[killed]!.stop();
+      // To a member of the other version.
+      lead(killed === 2 ? 0 : 2);
+      await start(killed, minors[killed]!);
+    },
   };
   t.true((await upgradeAndRollBack(members, FROM, t.log)) >= 70);
 });
