@@ -52,7 +52,10 @@ export class MemberReports {
       known.name === name && known.clientUrls.join() === clientUrls.join() && !known.isArbiter === !isArbiter;
     if (isPublished && (known.directoryId ?? 0n) === directoryId) return undefined;
     const directory = directoryId === 0n ? undefined : { directoryId };
-    return { op: "member-update", member: { ...known, name, clientUrls, isArbiter, ...directory } };
+    // As it is decoded on the other members: without the field unless it is set.
+    const { isArbiter: _was, ...kept } = known;
+    const member = { ...kept, name, clientUrls, ...(isArbiter && { isArbiter }), ...directory };
+    return { op: "member-update", member };
   }
 
   #quotaAlarm(): LogCommand | undefined {
