@@ -1,9 +1,12 @@
+import { FeatureGates } from "@quorate/base/feature-gates";
+import { builtinSchema } from "@quorate/kinds";
 import type { ExecutionContext } from "ava";
 import type { ApiClient, WatchedEvent } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
-const test = testWithServer();
+const gates = new FeatureGates({ overrides: { ShardedListAndWatch: true } });
+const test = testWithServer({ schema: builtinSchema({ gates }) });
 
 type Context = ExecutionContext<ServerContext>;
 
@@ -187,4 +190,29 @@ test("a watcher that does not read costs the others nothing and misses nothing",
     Array.from({ length: count }, (_, i) => `slow-${i}`),
   );
   other.close();
+});
+
+test("a list, a watch and a deletion of a shard have the objects whose UID hashes into it", async (t: Context) => {
+  const { admin } = t.context;
+  const fnv = (text: string) =>
+    [...Buffer.from(text)].reduce(
+      (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n),
+      0xcbf29ce484222325n,
+    );
+  const selector = "shardRange(object.metadata.uid, '0x8000000000000000', '0x10000000000000000')";
+  const shard = `&shardSelector=${encodeURIComponent(selector)}`;
+  const all = `${CONFIG_MAPS}?labelSelector=group%3Dshard`;
+  const names = (items: { metadata: { name: string } }[]) => items.map(({ metadata }) => metadata.name);
+  const watch = admin.watch(selecting("shard", `&resourceVersion=${await revisionNow(admin)}${shard}`));
+  const [upper, lower]: [string[], string[]] = [[], []];
+  for (let i = 10; i < 50; i++) {
+    const { metadata } = (await admin.post(CONFIG_MAPS, labelled(`shard-${i}`, "shard"))).json;
+    (fnv(metadata.uid) >> 63n ? upper : lower).push(metadata.name);
+  }
+  t.deepEqual(names((await take(watch, upper.length)).map(({ object }) => object)), upper);
+  await end(watch);
+  const list = (await admin.get(all + shard)).json;
+  t.deepEqual([names(list.items), list.metadata.shardInfo], [upper, { selector }]);
+  await admin.delete(all + shard);
+  t.deepEqual(names((await admin.get(all)).json.items), lower);
 });

@@ -164,6 +164,15 @@ export {
 } from "./raw-extension.ts";
 export { semanticEqual } from "./semantic-equal.ts";
 export { ownField, setOwn } from "./set-own.ts";
+export {
+  formatShardSelector,
+  isHashLess,
+  isInShard,
+  SHARD_KEYS,
+  type ShardRange,
+  type ShardSelector,
+  shardHash,
+} from "./shard-selector.ts";
 export { type Status, StatusError, type StatusReason } from "./status.ts";
 export {
   alreadyExists,

@@ -162,6 +162,6 @@ export class ObjectWatcher {
 }
 
 /** Whether `metadata.name` is all that a watch with a key selects by. */
-function isOnlyByName({ fieldSelector, labelSelector }: WatchOptions): boolean {
-  return fieldSelector?.requirements.length === 1 && (labelSelector?.isEverything ?? true);
+function isOnlyByName({ fieldSelector, labelSelector, shardSelector }: WatchOptions): boolean {
+  return fieldSelector?.requirements.length === 1 && (labelSelector?.isEverything ?? true) && !shardSelector;
 }

@@ -5,7 +5,7 @@
  */
 
 import type { CommitTimes } from "@quorate/mvcc";
-import type { FieldSelector, KubernetesObject, LabelSelector } from "@quorate/object";
+import type { FieldSelector, KubernetesObject, LabelSelector, ShardSelector } from "@quorate/object";
 import type { ResourceTable, StrategyContext, SubresourceName } from "@quorate/schema";
 import type { CacheImage } from "./cache/cache-image.ts";
 import type { Pacer } from "./pacer.ts";
@@ -26,6 +26,7 @@ export interface ListOptions extends ReadPoint {
   readonly namespace: string;
   readonly labelSelector?: LabelSelector;
   readonly fieldSelector?: FieldSelector;
+  readonly shardSelector?: ShardSelector | undefined;
   readonly limit?: number;
   readonly continue?: string;
   /** Called once the cache is fresh enough, before reading starts. */
@@ -38,6 +39,8 @@ export interface ListResult {
   readonly revision: number;
   readonly continue?: string;
   readonly remainingItemCount?: number;
+  /** The shard that was listed, for the response's `shardInfo`. */
+  readonly shardSelector?: ShardSelector | undefined;
 }
 
 /** Which objects, and from when on. */
@@ -45,6 +48,7 @@ export interface WatchOptions extends ReadPoint {
   readonly namespace: string;
   readonly labelSelector?: LabelSelector;
   readonly fieldSelector?: FieldSelector;
+  readonly shardSelector?: ShardSelector | undefined;
   readonly allowBookmarks: boolean;
   readonly sendInitialEvents?: boolean;
   /**

@@ -2,7 +2,7 @@
  * The selectors of a list or watch, split into a key range (namespace, one name) and a predicate on each
  * object (the remaining label and field selectors).
  */
-import { FieldSelector, type LabelSelector } from "@quorate/object";
+import { FieldSelector, isInShard, type LabelSelector, type ShardSelector, shardHash } from "@quorate/object";
 import type { Kind, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { IndexTerm } from "./cache/object-index.ts";
@@ -40,12 +40,17 @@ export interface SelectionOptions {
   readonly namespace: string;
   readonly labelSelector?: LabelSelector;
   readonly fieldSelector?: FieldSelector;
+  readonly shardSelector?: ShardSelector | undefined;
 }
 
 const EVERYTHING: Selection = { start: "", end: undefined, selects: undefined, hasSelector: false };
 
 /** The selection of a list or a watch; `kind` reads the fields. */
 export function selectionOf(resource: ResourceTable, kind: Kind, options: SelectionOptions): Selection {
+  if (options.shardSelector) {
+    const whole = selectionOf(resource, kind, { ...options, shardSelector: undefined });
+    return { ...whole, selects: shardPredicate(options.shardSelector, whole.selects), hasSelector: true };
+  }
   const { labelSelector, fieldSelector = FieldSelector.everything } = options;
   const hasLabels = labelSelector !== undefined && !labelSelector.isEverything;
   if (fieldSelector.isEverything && !hasLabels && options.namespace === "") return EVERYTHING;
@@ -96,6 +101,16 @@ function predicate(
   return (object) =>
     fields.matches((field) => object.field(field, fieldText)) &&
     (labels === undefined || labels.matches(object.labels ?? {}));
+}
+
+/** An object caches its hash as it does a field, for all lists and watches. */
+function shardPredicate(shard: ShardSelector, rest: Selects | undefined): Selects {
+  const isByUid = shard.key === "object.metadata.uid";
+  const hashOf = (object: CachedObject) =>
+    object.field(shard.key, () =>
+      shardHash(isByUid ? (object.metadataValue("uid") ?? "") : object.namespace),
+    );
+  return (object) => isInShard(shard, hashOf(object)) && (rest === undefined || rest(object));
 }
 
 /** Bound: label sets for which a selection caches its result. */

@@ -16,6 +16,7 @@ import {
   notSupported,
   parseFieldSelector,
   parseLabelSelector,
+  type ShardSelector,
 } from "@quorate/object";
 import type { ListOptions, ObjectStores, ReadPoint, WatchOptions } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
@@ -140,6 +141,19 @@ export function parseWatchOptions(
     },
     timeoutSeconds: timeoutSeconds === undefined || timeoutSeconds <= 0 ? undefined : timeoutSeconds,
   };
+}
+
+/**
+ * Undefined, not a promise, for a request without a shard selector. As in kube-apiserver the parameter is
+ * ignored while its gate is disabled: clients see that from a list without `shardInfo`.
+ */
+export function readShardSelector(
+  query: RequestQuery,
+  gates: FeatureGates,
+): Promise<ShardSelector> | undefined {
+  const text = gates.isEnabled("ShardedListAndWatch") ? query.text1("shardSelector") : "";
+  if (text === "") return undefined;
+  return import("@quorate/cel/parse-shard-selector").then((parser) => parser.parseShardSelector(text));
 }
 
 type RevisionFinder = Pick<ObjectStores, "findRevisionAt">;

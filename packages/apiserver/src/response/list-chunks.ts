@@ -3,7 +3,7 @@
  * encoded again.
  */
 import { takeBlock } from "@quorate/http2";
-import { goJson, type JsonObject } from "@quorate/object";
+import { formatShardSelector, goJson, type JsonObject } from "@quorate/object";
 import type { ListResult } from "@quorate/registry";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
@@ -24,6 +24,7 @@ export function listMetadata(result: ListResult): JsonObject {
     resourceVersion: String(result.revision),
     ...(result.continue ? { continue: result.continue } : {}),
     ...(result.remainingItemCount ? { remainingItemCount: result.remainingItemCount } : {}),
+    ...(result.shardSelector && { shardInfo: { selector: formatShardSelector(result.shardSelector) } }),
   };
 }
 

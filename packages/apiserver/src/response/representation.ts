@@ -233,7 +233,8 @@ export class Representation {
   #listChunks(exchange: Exchange, result: ListResult, codec: ResourceCodec, media: MediaType): Chunks {
     if (media.form === "Table") {
       const options = this.tableOptions(exchange, media);
-      return joined(tableChunks(codec, result.items, listMetadata(result), options));
+      const metadata = listMetadata({ ...result, shardSelector: undefined });
+      return joined(tableChunks(codec, result.items, metadata, options));
     }
     if (media.form === "PartialObjectMetadataList")
       return joined(partialListChunks(codec, result, media.metaVersion));

@@ -2,7 +2,7 @@
 
 import { invalid } from "@quorate/object";
 import { invalidDeleteOptions, UNSAFE_OPTION } from "../request/delete-options.ts";
-import { parseListOptions } from "../request/list-options.ts";
+import { parseListOptions, readShardSelector } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { LIST_OFFER } from "../response/media-type.ts";
 import { type WriteKind, writeContext } from "./admit.ts";
@@ -12,7 +12,9 @@ import { readDeleteOptions } from "./delete.ts";
 export async function deleteCollection(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const media = api.representation.negotiate(exchange, LIST_OFFER, codec);
-  const list = parseListOptions(request.query, request.resource, request.namespace);
+  const selected = parseListOptions(request.query, request.resource, request.namespace);
+  const shardSelector = await readShardSelector(request.query, api.schema.gates);
+  const list = { ...selected, shardSelector };
   const { options, dryRun, given } = await readDeleteOptions(request);
   if (given[UNSAFE_OPTION] === true) {
     const why = "is not allowed with DELETECOLLECTION, try again after removing the option";
@@ -25,5 +27,5 @@ export async function deleteCollection(request: ResourceRequest): Promise<void> 
     // Compat: admission sees the options as they were given, without each object's grace period.
     admit: admit && ((next, current) => admit(next, current)),
   });
-  await api.representation.sendList(exchange, result, codec, media);
+  await api.representation.sendList(exchange, { ...result, shardSelector }, codec, media);
 }

@@ -3,7 +3,7 @@
 import type { ResponseSink } from "@quorate/http2";
 import { laggingWatch } from "../faults/lagging-watch.ts";
 import { scopeOf } from "../metrics/request-labels.ts";
-import { parseWatchOptions } from "../request/list-options.ts";
+import { parseWatchOptions, readShardSelector } from "../request/list-options.ts";
 import { RequestQuery } from "../request/request-query.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { canGzipShared } from "../response/gzip-shared.ts";
@@ -32,7 +32,9 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
     { namespace: request.namespace, name },
     request.api.schema.gates,
   );
-  const cursor = await request.enterStore().watch(parsed.options);
+  const shard = readShardSelector(request.query, api.schema.gates);
+  const options = shard ? { ...parsed.options, shardSelector: await shard } : parsed.options;
+  const cursor = await request.enterStore().watch(options);
   const watch = exchange.faults?.lagMs ? laggingWatch(cursor, api.clock, exchange.faults.lagMs) : cursor;
   const isMessages = wantsWebSocket(exchange);
   const isWatchList = parsed.options.sendInitialEvents === true && parsed.options.allowBookmarks;

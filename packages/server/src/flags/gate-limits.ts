@@ -44,7 +44,6 @@ export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[numb
   RemoteRequestHeaderUID: fixed("the UID is always passed in the X-Remote-Uid header"),
   SeparateCacheWatchRPC: internal("etcd client"),
   ServiceCIDRStatusFieldWiping: fixed("a ServiceCIDR's status is only written through its subresource"),
-  ShardedListAndWatch: fixed("lists and watches take no shardSelector"),
   SizeBasedListCostEstimate: fixed("the cost of a list is always estimated by its size"),
   StorageNamespaceIndex: internal("watch cache"),
   StorageVersionAPI: partial(true, "members do not publish StorageVersion objects"),
