@@ -22,8 +22,15 @@ export const CONTROLLER_NAMES = [
 /** One of CONTROLLER_NAMES. */
 export type ControllerName = (typeof CONTROLLER_NAMES)[number];
 
+/** The result of `--controllers`. */
+export interface ControllerSelection {
+  readonly enabled: ReadonlySet<ControllerName>;
+  /** Those that are enabled by name, not by `*`: they keep running beside a kube-controller-manager. */
+  readonly named: ReadonlySet<ControllerName>;
+}
+
 /** Throws BAD_FLAGS for a name that no controller has. */
-export function selectControllers(words: readonly string[]): ReadonlySet<ControllerName> {
+export function selectControllers(words: readonly string[]): ControllerSelection {
   for (const word of words) {
     const name = word.replace(/^-/, "");
     if (name === "*" || CONTROLLER_NAMES.includes(name as ControllerName)) continue;
@@ -34,5 +41,6 @@ export function selectControllers(words: readonly string[]): ReadonlySet<Control
     const word = words.find((one) => one === name || one === `-${name}`);
     return word === undefined ? words.includes("*") : word === name;
   };
-  return new Set(CONTROLLER_NAMES.filter(isOn));
+  const enabled = CONTROLLER_NAMES.filter(isOn);
+  return { enabled: new Set(enabled), named: new Set(enabled.filter((name) => words.includes(name))) };
 }

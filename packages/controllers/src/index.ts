@@ -1,5 +1,5 @@
 export type { AuthenticationInfo } from "./bootstrap/authentication-info.ts";
-export { type ControllerName, selectControllers } from "./controller-selection.ts";
+export { type ControllerName, type ControllerSelection, selectControllers } from "./controller-selection.ts";
 export { type IdentityLeaseOptions, identityLeaseName } from "./identity/identity-lease.ts";
 export type { Leadership } from "./leadership.ts";
 export type { ApiServerLeases } from "./service/api-server-leases.ts";

@@ -10,7 +10,7 @@ import { Bootstrap, type BootstrapOptions } from "./bootstrap/bootstrap.ts";
 import { kubeletClientBinding } from "./bootstrap/kubelet-client-binding.ts";
 import { KUBERNETES_SERVICE } from "./bootstrap/kubernetes-service.ts";
 import type { Controller, ControllerContext } from "./controller.ts";
-import { CONTROLLER_NAMES, type ControllerName } from "./controller-selection.ts";
+import { type ControllerName, type ControllerSelection, selectControllers } from "./controller-selection.ts";
 import { CrdController } from "./crd/crd-controller.ts";
 import { FlowSchemaStatus } from "./flow/flow-schema-status.ts";
 import { GarbageCollector } from "./garbage/garbage-collector.ts";
@@ -31,6 +31,7 @@ import type { RemoteServers } from "./remote-servers.ts";
 import { RoleAggregation } from "./roles/role-aggregation.ts";
 import { ServiceEndpoints, type ServiceEndpointsOptions } from "./service/service-endpoints.ts";
 import { SecretTokens, type SecretTokensOptions } from "./service-accounts/secret-tokens.ts";
+import { StandbyControllers } from "./standby-controllers.ts";
 import { findObject } from "./write-as-server.ts";
 
 /** The controllers' dependencies, and which of them are enabled. */
@@ -49,8 +50,8 @@ export interface ControllersOptions extends ControllerContext {
   readonly identity?: IdentityLeaseOptions;
   /** Absent: the `kubernetes` service has no endpoints of this member (it is bound to loopback). */
   readonly endpoints?: ServiceEndpointsOptions;
-  /** The controllers that --controllers enables; absent: all. */
-  readonly enabled?: ReadonlySet<ControllerName>;
+  /** Absent: as `--controllers=*`. */
+  readonly selection?: ControllerSelection;
   /**
    * The stores that a controller of --controllers writes to: in Kubernetes these controllers are API clients,
    * whose writes pass admission. Absent: the common stores.
@@ -75,7 +76,10 @@ export interface RunningControllers {
 }
 
 const BOOTSTRAP_POLL_MS = 20;
-/** They are started anew when the CA bundle changes. */
+/**
+ * They are started anew when the CA bundle changes. Beside a kube-controller-manager they only fill in what
+ * it leaves out (see RootCaOwnership): without a signing key, it issues no tokens.
+ */
 const CA_PUBLISHERS: readonly ControllerName[] = [
   "serviceaccount-token-controller",
   "root-ca-certificate-publisher-controller",
@@ -116,8 +120,11 @@ function loopNamed(name: ControllerName, given: ControllersOptions): Controller 
 /** Starts them; the stores must be ready. */
 export function startControllers(options: ControllersOptions): RunningControllers {
   const { leadership, log, stores, clock, identity, endpoints } = options;
-  const enabled = new Set(options.enabled ?? CONTROLLER_NAMES);
+  const selection = options.selection ?? selectControllers(["*"]);
+  const enabled = new Set(selection.enabled);
   if (!options.signSecretToken) enabled.delete("serviceaccount-token-controller");
+  const others = [...enabled].filter((name) => !CA_PUBLISHERS.includes(name));
+  const standby = others.filter((name) => !selection.named.has(name)).map((name) => loopNamed(name, options));
   const leaderControllers = new LeaderControllers(
     leadership,
     [
@@ -127,7 +134,8 @@ export function startControllers(options: ControllersOptions): RunningController
       new FlowSchemaStatus(options),
       new CrdRegistration(options),
       ...(options.remote ? [new ApiServiceStatus(options, options.remote)] : []),
-      ...[...enabled].filter((name) => !CA_PUBLISHERS.includes(name)).map((name) => loopNamed(name, options)),
+      ...others.filter((name) => selection.named.has(name)).map((name) => loopNamed(name, options)),
+      ...(standby.length > 0 ? [new StandbyControllers(options, standby)] : []),
     ],
     log,
   );

@@ -82,6 +82,7 @@ export class ObjectInformer {
   start(): void {
     if (!this.#stopped) return;
     this.#stopped = false;
+    this.#isCaughtUp = false;
     const { clock } = this.#options;
     running.set(clock, (running.get(clock) ?? new Set<ObjectInformer>()).add(this));
     void this.#open(++this.#run);

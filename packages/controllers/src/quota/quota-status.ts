@@ -1,12 +1,11 @@
 /**
  * resourcequota-controller: writes the limits and the usage of each ResourceQuota into its status, which
- * admission enforces and charges. It watches only the resources that some quota counts, and is inactive while
- * kube-controller-manager holds its Lease.
+ * admission enforces and charges. It watches only the resources that some quota counts.
  *
  * Safety: admission charges an object before it is stored, so a count may miss it. As in
  * kube-controller-manager, usage is therefore lowered only when something was released, or at a resync.
  */
-import { addExtendedResources, isControllerManagerRunning, isInScope, usageOf } from "@quorate/admission";
+import { addExtendedResources, isInScope, usageOf } from "@quorate/admission";
 import { WorkQueue } from "@quorate/client/work-queue";
 import { addAll, type Resources, resourcesOf } from "@quorate/kinds";
 import { hasField, jsonEqual, type KubernetesObject, objectJson, stringMapIn } from "@quorate/object";
@@ -18,7 +17,7 @@ import { countedResources, qualifiedName } from "./counted-resources.ts";
 
 /** As --resource-quota-sync-period. It releases the charges of writes that failed after admission. */
 const RESYNC_MS = 300_000;
-/** While kube-controller-manager runs, or a quota names a resource that is not served. */
+/** While a quota names a resource that is not served. */
 const RECHECK_MS = 10_000;
 /** Admission has already charged new objects, so they are counted in batches. */
 const NEW_OBJECTS_MS = 1_000;
@@ -147,11 +146,6 @@ export class QuotaStatus implements Controller {
     const { stores, clock, schema } = this.#context;
     const tracked = this.#quotas.get(namespace)?.get(name);
     if (tracked === undefined) return undefined;
-    if (await isControllerManagerRunning(stores, clock)) {
-      tracked.counted.clear();
-      this.#stopUnusedInformers();
-      return RECHECK_MS;
-    }
     const store = stores.store("", "resourcequotas");
     const quota = (await findObject(store, namespace, name))?.decode();
     if (quota === undefined) return undefined;

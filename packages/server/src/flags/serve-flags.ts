@@ -271,7 +271,7 @@ const EXTERNAL_FLAGS: readonly FlagRow[] = [
 const CONTROLLER_FLAGS: readonly FlagRow[] = [
   [
     "--controllers <names>",
-    `controllers to run; * for all, -name disables one: ${CONTROLLER_NAMES.join(", ")}`,
+    `controllers to run; * for all, -name disables one; those not named pause beside a kube-controller-manager: ${CONTROLLER_NAMES.join(", ")}`,
     list,
     ["*"],
   ],
@@ -312,7 +312,7 @@ export const SERVE_FLAG_GROUPS: readonly (readonly [string, readonly FlagRow[]])
   ["API aggregation and proxy flags:", PROXY_FLAGS],
   ["Encryption flags:", ENCRYPTION_FLAGS],
   ["Kubelet flags (for exec, attach, logs and port-forward):", KUBELET_FLAGS],
-  ["Controller flags (as kube-controller-manager's; disable those that one already runs):", CONTROLLER_FLAGS],
+  ["Controller flags (as kube-controller-manager's):", CONTROLLER_FLAGS],
   ["External etcd flags (instead of the built-in store):", EXTERNAL_FLAGS],
   ["Member and store flags (as etcd's):", MEMBER_FLAGS],
   ["Continuous backup flags:", BACKUP_FLAGS],

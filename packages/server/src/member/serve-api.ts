@@ -12,6 +12,7 @@ import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import {
   type AuthenticationInfo,
   type ControllerName,
+  type ControllerSelection,
   type IdentityLeaseOptions,
   type Leadership,
   type RunningControllers,
@@ -38,7 +39,7 @@ import { StoreCompactor } from "./store-compactor.ts";
 
 /** The settings of the built-in controllers. */
 export interface ControllerSettings {
-  readonly controllers?: ReadonlySet<ControllerName>;
+  readonly controllers?: ControllerSelection;
   /** The address in the `kubernetes` service's endpoints; absent: none. */
   readonly endpointAddress?: string;
   /** The port in those endpoints; absent: the one that the server listens on. */
@@ -178,7 +179,7 @@ function startBuiltinControllers(
     endpoints: endpointAddress
       ? { leases: new MasterLeases(options.kv, options.keyPrefix), address: endpointAddress, port }
       : undefined,
-    enabled: options.controllers,
+    selection: options.controllers,
     remote,
     storesOf,
     namespaceSettleMs: options.namespaceSettleMs,

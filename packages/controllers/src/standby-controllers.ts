@@ -1,0 +1,97 @@
+/**
+ * Runs controllers only while no kube-controller-manager, which has them too, holds its leader election
+ * Lease. Both may run for a moment at a handover, which does no harm: see Controller.
+ */
+import type { Timer } from "@quorate/base";
+import { parseFieldSelector } from "@quorate/object";
+import { ObjectInformer, type StoredObject } from "@quorate/registry";
+import type { Lease } from "@quorate/schema/api/coordination/v1";
+import type { Controller, ControllerContext } from "./controller.ts";
+import { LeaderControllers } from "./leader-controllers.ts";
+
+const LEASE = "metadata.namespace=kube-system,metadata.name=kube-controller-manager";
+/** Bound: longer timers overflow. */
+const PAUSE_MS_MAX = 86_400_000;
+
+/** Pauses its controllers until the Lease is released, or is not renewed for twice its duration. */
+export class StandbyControllers implements Controller {
+  readonly name = "standby-controllers";
+  readonly #context: ControllerContext;
+  readonly #names: string;
+  readonly #controllers: LeaderControllers;
+  readonly #informer: ObjectInformer;
+  readonly #turn = { isLeader: false, onChange: (changed: () => void) => this.#subscribe(changed) };
+  #changed: (() => void) | undefined;
+  /** Set while the Lease is held. */
+  #expiry: Timer | undefined;
+
+  constructor(context: ControllerContext, controllers: readonly Controller[]) {
+    const { stores, clock, log } = context;
+    this.#context = context;
+    this.#names = controllers.map(({ name }) => name).join();
+    this.#controllers = new LeaderControllers(this.#turn, controllers, (level, ...line) => {
+      if (level !== "info") log(level, ...line);
+    });
+    const store = stores.store("coordination.k8s.io", "leases");
+    this.#informer = new ObjectInformer(
+      { store, clock, log, fieldSelector: parseFieldSelector(LEASE), skipsUnreadable: true },
+      { seen: (lease, previous) => this.#observe(lease, previous), gone: () => this.#resume() },
+    );
+  }
+
+  start(): void {
+    this.#controllers.start();
+    this.#informer.start();
+    void this.#informer.untilCaughtUp().then(() => this.#run(this.#expiry === undefined));
+  }
+
+  stop(): Promise<void> {
+    this.#informer.stop();
+    this.#expiry?.cancel();
+    this.#expiry = undefined;
+    this.#turn.isLeader = false;
+    return this.#controllers.stop();
+  }
+
+  #subscribe(changed: () => void): () => void {
+    this.#changed = changed;
+    return () => {
+      this.#changed = undefined;
+    };
+  }
+
+  #observe(lease: StoredObject, previous: StoredObject | undefined): void {
+    const { clock, log } = this.#context;
+    const { holderIdentity, renewTime, leaseDurationSeconds = 0 } = specOf(lease);
+    // As in client-go, a renewal counts from when it is seen: the holder's clock may be wrong.
+    const isRenewed = previous !== undefined && specOf(previous).renewTime !== renewTime;
+    const ageMs = isRenewed ? 0 : Math.max(0, clock.wallMs() - Date.parse(renewTime ?? ""));
+    // The second duration is for another kube-controller-manager to take over.
+    const pauseMs = 2 * leaseDurationSeconds * 1_000 - ageMs;
+    if (holderIdentity && pauseMs > 0) {
+      if (this.#expiry) this.#expiry.cancel();
+      else log("info", "kube-controller-manager holds its Lease: pausing", { controllers: this.#names });
+      this.#expiry = clock.setTimer(Math.min(pauseMs, PAUSE_MS_MAX), () => this.#resume());
+      this.#run(false);
+    } else this.#resume();
+  }
+
+  #resume(): void {
+    if (!this.#expiry) return;
+    this.#expiry.cancel();
+    this.#expiry = undefined;
+    const fields = { controllers: this.#names };
+    this.#context.log("info", "kube-controller-manager no longer holds its Lease: resuming", fields);
+    this.#run(true);
+  }
+
+  #run(shouldRun: boolean): void {
+    if (!this.#changed || this.#turn.isLeader === shouldRun) return;
+    this.#turn.isLeader = shouldRun;
+    this.#changed();
+  }
+}
+
+function specOf(lease: StoredObject): NonNullable<Lease["spec"]> {
+  return (lease.decode() as Lease).spec ?? {};
+}
