@@ -66,12 +66,13 @@ async function startRoutedMachine({ name, address }: { name: string; address: st
   return machine;
 }
 
-/** One of each, so no leader election that a loaded machine could make them lose. */
+/** They exit when they lose their Lease, so they are restarted, as the kubelet restarts static pods. */
 async function startControllers(programs: Programs): Promise<void> {
   const start = async (name: ProgramName, ...flags: string[]) => {
     const kubeconfig = await makeKubeconfig(name, `/CN=system:${name}`);
-    const common = [`--kubeconfig=${kubeconfig}`, "--leader-elect=false", "--secure-port=0"];
-    startDaemon(name, [await programs(name), ...common, ...flags]);
+    const common = [`--kubeconfig=${kubeconfig}`, "--secure-port=0"];
+    const restarting = ["sh", "-c", 'while :; do "$@"; sleep 1; done', "sh"] as const;
+    startDaemon(name, [...restarting, await programs(name), ...common, ...flags]);
   };
   await start("kube-scheduler");
   await start(
