@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { messageOf } from "@quorate/base";
 import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import { CLUSTER_PROGRAMS, startCluster } from "./cluster/cluster.ts";
+import { printIdleWrites } from "./cluster/idle-writes.ts";
 import { killMembersInTurn } from "./cluster/kill-members.ts";
 import { IMAGE_PROGRAMS, imageSources } from "./images/test-images.ts";
 import { parseOptions } from "./options.ts";
@@ -27,6 +28,7 @@ const DAY_MS = 86_400_000;
 
 const options = parseOptions(process.argv);
 const programs = programsIn(options.programs);
+const runsTests = !options.clusterOnly && options.idle === undefined;
 // A test that passed without kills says nothing about a run with them.
 const runName = options.killMembers ? `${options.server}-killed` : options.server;
 const results = resolve(options.results ?? join(ROOT, "test/conformance/results"), runName);
@@ -46,7 +48,7 @@ async function prepareAndRun(): Promise<number> {
   await machinePackages();
   await imageSources();
   for (const name of CLUSTER_PROGRAMS) await programs(name);
-  if (!options.clusterOnly) for (const name of [...IMAGE_PROGRAMS, "ginkgo" as const]) await programs(name);
+  if (runsTests) for (const name of [...IMAGE_PROGRAMS, "ginkgo" as const]) await programs(name);
   if (options.server === "kube-apiserver") await Promise.all([programs("etcd"), programs("kube-apiserver")]);
   mkdirSync(results, { recursive: true });
   const directory = mkdtempSync(join(results, "run-"));
@@ -55,7 +57,7 @@ async function prepareAndRun(): Promise<number> {
 }
 
 async function onHost(): Promise<number> {
-  if (options.clusterOnly) return prepareAndRun();
+  if (!runsTests) return prepareAndRun();
   const tests = await selectedTests();
   const hasPending = () => pendingTests(tests, readResults(results)).length > 0;
   const code = hasPending() && !options.report ? await prepareAndRun() : 0;
@@ -68,10 +70,10 @@ async function inSandbox(): Promise<number> {
     ? [resolve(options.quorate)]
     : [process.execPath, join(ROOT, "packages/quorate/bin/quorate.mjs")];
   const { kubeconfig, members } = await startCluster({ server: options.server, quorate, programs });
-  note(
-    `the cluster is ready: ${sandboxPath("enter")} ${await programs("kubectl")} --kubeconfig ${kubeconfig}`,
-  );
+  const kubectl: CommandLine = [await programs("kubectl"), `--kubeconfig=${kubeconfig}`];
+  note(`the cluster is ready: ${sandboxPath("enter")} ${kubectl.join(" ")}`);
   const work = async () => {
+    if (options.idle !== undefined) return printIdleWrites(kubectl, members[0]!.machine, options.idle);
     if (options.clusterOnly) return sleep(DAY_MS);
     for (let attempt = 1; attempt <= options.attempts; attempt++) {
       const tests = pendingTests(await selectedTests(), readResults(results));

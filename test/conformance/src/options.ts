@@ -14,6 +14,7 @@ export interface Options extends Selection {
   readonly killMembers?: boolean;
   readonly report?: boolean;
   readonly clusterOnly?: boolean;
+  readonly idle?: number;
 }
 
 function parsePattern(text: string): RegExp {
@@ -55,6 +56,7 @@ export function parseOptions(argv: readonly string[]): Options {
     .option("--quorate <file>", "the quorate executable (default: this checkout's)")
     .option("--report", "print the results so far, and run nothing")
     .option("--cluster-only", "start the cluster without tests, until Ctrl-C")
+    .option("--idle <minutes>", "run no tests, and count what the idle cluster writes", atLeast(1))
     .parse(argv)
     .opts<Options>();
 }

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
+import { summarizeWrites } from "../src/cluster/idle-writes.ts";
 import { readGinkgoOutput } from "../src/suite/ginkgo-output.ts";
 import { pendingTests, readResults, recordResult, summarize } from "../src/suite/results.ts";
 import { parseTestList, selectTests } from "../src/suite/selection.ts";
@@ -54,4 +55,12 @@ test("a run resumes with the tests that have not passed, and the summary shows r
     summarize(tests, results).split("\n").at(-1),
     "4 tests: 1 passed (1 of them when repeated), 1 failed, 0 skipped, 1 can't run here, 1 not run",
   );
+});
+
+test("writes are counted by key, and a watch that did not start is an error", (t) => {
+  const events = (...keys: string[]) => ({ events: keys.map((key) => ({ kv: { key: btoa(key) } })) });
+  const results = [{ created: true }, events("/b", "/a"), {}, events("/b")];
+  const output = results.map((result) => `${JSON.stringify({ result })}\n`).join("");
+  t.is(summarizeWrites(output), "1 /a\n2 /b\n3 writes");
+  t.throws(() => summarizeWrites(""), { message: /did not start/ });
 });

@@ -5,6 +5,8 @@ import { GATEWAY } from "../rig/sandbox.ts";
 export const API_PORT = 6443;
 /** The load balancer, which all clients outside of pods use. */
 export const API_URL = `https://${GATEWAY}:${API_PORT}`;
+/** The store's etcd API, on each member's machine. */
+export const STORE_URL = "http://127.0.0.1:2379";
 /** The range of cluster IPs. */
 export const SERVICE_CIDR = "10.96.0.0/16";
 /** The cluster IP of CoreDNS. */

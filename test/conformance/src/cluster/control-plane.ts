@@ -4,7 +4,7 @@ import type { ServerChild } from "@quorate/bench/child";
 import { type CommandLine, waitFor } from "../rig/command.ts";
 import type { Programs } from "../rig/go-programs.ts";
 import type { Machine } from "../rig/machine.ts";
-import { MEMBERS, SERVICE_CIDR } from "./addresses.ts";
+import { MEMBERS, SERVICE_CIDR, STORE_URL } from "./addresses.ts";
 import { isApiServerReady, pkiFile } from "./credentials.ts";
 
 /** Which API server and store run. */
@@ -19,7 +19,7 @@ export interface ControlPlaneOptions {
 
 /** A member of the control plane. */
 export interface Member {
-  readonly name: string;
+  readonly machine: Machine;
   /** Sends SIGKILL to its processes. */
   kill(): Promise<void>;
   /** Starts it on its data, and waits until it is ready. */
@@ -58,6 +58,8 @@ function storeFlags({ name, address }: Machine): string[] {
     `--name=${name}`,
     "--data-dir=/var/lib/store",
     `--initial-cluster=${cluster.join()}`,
+    `--listen-client-urls=${STORE_URL}`,
+    `--advertise-client-urls=${STORE_URL}`,
     `--listen-peer-urls=https://${address}:2380`,
     `--initial-advertise-peer-urls=https://${address}:2380`,
     `--peer-cert-file=${pkiFile(`${name}-peer.crt`)}`,
@@ -70,10 +72,9 @@ async function commandsOf(machine: Machine, options: ControlPlaneOptions): Promi
   if (options.server === "quorate")
     return [["quorate", [...options.quorate, "serve", ...apiServerFlags(machine), ...storeFlags(machine)]]];
   const [etcd, apiServer] = [await options.programs("etcd"), await options.programs("kube-apiserver")];
-  const url = "http://127.0.0.1:2379";
   return [
-    ["etcd", [etcd, ...storeFlags(machine), `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]],
-    ["kube-apiserver", [apiServer, ...apiServerFlags(machine), `--etcd-servers=${url}`]],
+    ["etcd", [etcd, ...storeFlags(machine)]],
+    ["kube-apiserver", [apiServer, ...apiServerFlags(machine), `--etcd-servers=${STORE_URL}`]],
   ];
 }
 
@@ -84,7 +85,7 @@ export async function startMember(machine: Machine, options: ControlPlaneOptions
   await writeFile(`/sys/fs/cgroup/cpu/${machine.name}/cpu.shares`, "4096");
   let daemons: ServerChild[] = [];
   const member: Member = {
-    name: machine.name,
+    machine,
     async kill() {
       await Promise.all(daemons.map((daemon) => machine.kill(daemon)));
     },

@@ -14,7 +14,7 @@ export async function killMembersInTurn(members: readonly Member[]): Promise<nev
     due = sleep(INTERVAL_MS);
     const member = members[(kills - 1) % members.length]!;
     await member.kill();
-    note(`killed ${member.name} (kill ${kills})`);
+    note(`killed ${member.machine.name} (kill ${kills})`);
     await sleep(DOWN_MS);
     await member.start();
   }
