@@ -1,9 +1,9 @@
 /** The bytes of the frames that a server sends. */
-import { takeBlock } from "./block-pool.ts";
+import { BLOCK_BYTES_MAX, giveBlocks, takeBlock } from "./block-pool.ts";
 import { DEFAULT_FRAME_BYTES_MAX, FLAG, FRAME, FRAME_HEAD_BYTES } from "./frame.ts";
 
-/** The largest block for the frames of an event loop turn: larger ones are for whole responses. */
-const TURN_BYTES = 128 * 1024;
+/** A turn that outgrows this gets the largest block, so that little is moved. */
+const SMALL_TURN_BYTES = 32 * 1024;
 
 function writeLength(out: Buffer, at: number, length: number): void {
   out[at] = length >>> 16;
@@ -11,14 +11,15 @@ function writeLength(out: Buffer, at: number, length: number): void {
   out[at + 2] = length;
 }
 
-/** Outgoing frames, buffered until the end of the event loop turn. */
+/** Outgoing frames, buffered until the end of the event loop turn; in one block where they fit one. */
 export class FrameWriter {
   #block: Buffer | undefined;
   #at = 0;
   #full: Buffer[] = [];
   #length = 0;
-  /** What the last turn gathered: the next one is likely to be alike. */
+  /** What the last turn gathered, and the less of the last two: the next one is likely to be alike. */
   #lastLength = 0;
+  #expectedLength = 0;
   /** The stream of the last frame where that is DATA that can go on, else 0; and where its payload begins. */
   #openStream = 0;
   #openAt = 0;
@@ -31,6 +32,7 @@ export class FrameWriter {
   take(): Buffer[] {
     const blocks = this.#full;
     if (this.#block !== undefined) blocks.push(this.#block.subarray(0, this.#at));
+    this.#expectedLength = Math.min(this.#lastLength, this.#length);
     this.#lastLength = this.#length;
     this.#block = undefined;
     this.#openStream = 0;
@@ -140,14 +142,21 @@ export class FrameWriter {
 
   /** A block with room for this many bytes more after #at. */
   #room(bytes: number): Buffer {
-    if (this.#block !== undefined) {
-      if (this.#at + bytes <= this.#block.length) return this.#block;
-      this.#full.push(this.#block.subarray(0, this.#at));
+    const block = this.#block;
+    const needed = this.#at + bytes;
+    if (block === undefined) {
+      this.#block = takeBlock(Math.max(this.#expectedLength, bytes));
+      this.#at = 0;
+    } else if (needed <= block.length) return block;
+    else if (needed <= BLOCK_BYTES_MAX) {
+      this.#block = takeBlock(needed <= SMALL_TURN_BYTES ? needed : BLOCK_BYTES_MAX);
+      block.copy(this.#block, 0, 0, this.#at);
+      giveBlocks([block]);
+    } else {
+      this.#full.push(block.subarray(0, this.#at));
+      this.#block = takeBlock(BLOCK_BYTES_MAX);
+      this.#at = 0;
     }
-    // The turn turns out to be larger than the last one where a block is full.
-    const expected = this.#full.length > 0 ? TURN_BYTES : Math.max(this.#lastLength, bytes);
-    this.#block = takeBlock(Math.min(expected, TURN_BYTES));
-    this.#at = 0;
     return this.#block;
   }
 }

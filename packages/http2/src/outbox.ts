@@ -71,9 +71,7 @@ export class Outbox {
     let isTaken = true;
     const pieces = this.#writeSize.piecesOf(blocks, bytes);
     const last = pieces.length - 1;
-    if (last > 0) socket.cork();
     for (let i = 0; i <= last; i++) isTaken = socket.write(pieces[i]!, i === last ? written : undefined);
-    if (last > 0) socket.uncork();
     if (isTaken || socket.writableLength <= SOCKET_BYTES_MAX) return;
     this.#isFull = true;
     if (this.#isClogged || socket.writableLength <= CLOGGED_BYTES) return;

@@ -36,3 +36,21 @@ export function readInto(socket: Duplex, reader: SocketReader): boolean {
   socket.resume();
   return true;
 }
+
+/** Shared by the sockets of this thread: its bytes are copied before the next read. */
+let scratch: Buffer | undefined;
+
+/**
+ * Makes the `data` events of a socket that has many small reads cheaper. Their chunks are slices of Node's
+ * buffer pool then, so they should not be kept for long.
+ */
+export function readIntoPool(socket: Socket): void {
+  const room = scratch ?? Buffer.allocUnsafeSlow(64 << 10);
+  scratch = room;
+  const filled = (bytes: number): void => {
+    const chunk = Buffer.allocUnsafe(bytes);
+    room.copy(chunk, 0, 0, bytes);
+    socket.emit("data", chunk);
+  };
+  readInto(socket, { room: () => room, filled });
+}

@@ -1,6 +1,7 @@
 /**
  * Bounds the memory that Node's TLS keeps for writing. It encrypts each write into one buffer and frees that
  * only with the connection: 5,000 kubelets that have each listed their pods once would hold a gigabyte.
+ * Large writes that wait behind another one are not joined either: Node would copy them into fresh memory.
  *
  * Bound: writes may grow these buffers to KEPT_BYTES_MAX in this thread. Beyond that a connection writes one
  * TLS record at a time, unless it sends so much that its throughput matters more.
@@ -9,6 +10,7 @@ import type { Socket } from "node:net";
 
 /** With its overhead this fits the buffer that every connection has. */
 const RECORD_BYTES = 16_000;
+const JOINED_BYTES_MAX = 64 << 10;
 const KEPT_BYTES_MAX = 96 << 20;
 /** A connection that would write this much in single records within this time is busy. */
 const BUSY = { bytes: 1 << 20, ms: 5_000 } as const;
@@ -42,16 +44,18 @@ export class TlsWriteSize {
   piecesOf(blocks: readonly Buffer[], bytes: number): readonly Buffer[] {
     // Node joins writes that wait behind another one.
     const joined = bytes + this.#socket.writableLength;
-    if (joined <= this.#freeBytes) return blocks;
-    const growth = joined - this.#freeBytes;
+    const isLarge = joined > JOINED_BYTES_MAX;
+    this.#split(isLarge);
+    const largest = isLarge ? Math.max(...blocks.map(({ length }) => length)) : joined;
+    const growth = largest - this.#freeBytes;
+    if (growth <= 0) return blocks;
     if (this.#budget.keptBytes + growth > this.#budget.bytesMax && !this.#becomesBusy(bytes)) {
       this.#split(true);
       return blocks.flatMap(recordsOf);
     }
     if (this.#freeBytes === RECORD_BYTES) this.#socket.once("close", () => this.#release());
     this.#budget.keptBytes += growth;
-    this.#freeBytes = joined;
-    this.#split(false);
+    this.#freeBytes = largest;
     return blocks;
   }
 

@@ -53,3 +53,8 @@ test("a busy connection gets large writes whatever the budget", async (t) => {
   t.is(await send(600_000), 600_000);
   t.is(await send(10, 10_000, 10_000), 20_000, "waiting writes are joined again");
 });
+
+test("large writes that wait are not joined", async (t) => {
+  const { send } = connection({ keptBytes: 0, bytesMax: 10_000_000 });
+  t.is(await send(200_000, 200_000, 100, 200_000), 200_000);
+});

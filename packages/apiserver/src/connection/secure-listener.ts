@@ -22,6 +22,7 @@ import {
   isUpgrade,
   noteHttp1Request,
   type RequestStream,
+  readIntoPool,
   rejectClient,
 } from "@quorate/http2";
 import type { TlsMaterial } from "../api-server-options.ts";
@@ -124,6 +125,7 @@ export class SecureListener {
       dropAlpnOffer(socket);
       if (socket.alpnProtocol === "h2") {
         const connection = new H2Connection(socket, this.#http2);
+        readIntoPool(socket);
         this.#connections.add(connection);
         stalled.add(socket, () => connection.queuedBytes);
         return;

@@ -89,6 +89,10 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
     return this.#isEnded;
   }
 
+  get joinsWrites(): boolean {
+    return true;
+  }
+
   get writableNeedDrain(): boolean {
     return this.#stream.isBlocked;
   }

@@ -13,6 +13,8 @@ export interface ResponseSink {
   readonly writableEnded: boolean;
   /** Each write is a message of its own: several must not be made one. */
   readonly keepsWrites?: boolean;
+  /** Writes are copied together for the connection: joining large ones first gains nothing. */
+  readonly joinsWrites?: boolean;
   /** The writer is to wait for `drain`. */
   readonly writableNeedDrain: boolean;
   /** The bytes are the sink's until `written` is called. False: wait for `drain`. */
