@@ -7,7 +7,7 @@ export { diskError, fileDamaged, REPLACE_MEMBER } from "./disk-error.ts";
 export { diskSpaceOf } from "./disk-space.ts";
 export { isLocked } from "./file-lock.ts";
 export { type FileSystem, type OpenFile, writeFileAtomically } from "./file-system.ts";
-export { LevelStore } from "./level-store.ts";
+export { LevelStore, tableBytesFor } from "./level-store.ts";
 export type { DirectoryIdentity } from "./member-file.ts";
 export { MemoryFileSystem } from "./memory-file-system.ts";
 export { StateFolder } from "./state-folder.ts";

@@ -51,10 +51,18 @@ const SYNC_KEY = Buffer.from([0xff]);
 const FIRST_KEY = Buffer.alloc(1);
 
 /**
- * Enough for 30 GB: opening a table for one record costs many times its reading. LevelDB maps the first
- * thousand, and takes a fifth of the process's descriptors at most for the others.
+ * Opening a table for one record costs many times its reading. LevelDB maps the first thousand, and takes a
+ * fifth of the process's descriptors at most for the others.
  */
 const OPEN_TABLES_MAX = 4000;
+
+/**
+ * The smallest tables of which all stay open. Every batch writes the applied index, whose key sorts before
+ * all revisions, so each compaction rewrites up to ten old tables: with 8 MiB that was most of all writing.
+ */
+export function tableBytesFor(quotaBytes: number): number {
+  return Math.min(8 << 20, Math.max(2 << 20, Math.ceil(quotaBytes / OPEN_TABLES_MAX)));
+}
 
 /** The last write of each key, by the key as a string. */
 type Overlay = Map<string, StoreWrite>;
@@ -138,7 +146,7 @@ export class LevelStore implements OrderedStore {
       valueEncoding: "buffer",
       writeBufferSize: options.writeBufferBytes ?? 8 * 1024 * 1024,
       cacheSize: options.cacheBytes ?? 8 * 1024 * 1024,
-      maxFileSize: options.tableBytes ?? 8 * 1024 * 1024,
+      maxFileSize: options.tableBytes ?? tableBytesFor(0),
       maxOpenFiles: OPEN_TABLES_MAX,
     });
     try {

@@ -5,11 +5,11 @@
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
-import { DataDirectory } from "@quorate/disk";
+import { DataDirectory, tableBytesFor } from "@quorate/disk";
 import { leaveEtcdLog, placeLog } from "../store/wal-dir.ts";
 import type { ReplicaSettings } from "./replica-settings.ts";
 
-type Settings = Pick<ReplicaSettings, "dataDir" | "name" | "walDir">;
+type Settings = Pick<ReplicaSettings, "dataDir" | "name" | "walDir"> & { readonly quotaBytes?: number };
 
 /** Rejects with a one-line CodedError that names the fix. */
 export async function openDirectory(
@@ -24,7 +24,10 @@ export async function openDirectory(
     if (directory) return directory;
   }
   if (walDir !== undefined) await placeLog(dataDir, walDir);
-  return DataDirectory.open({ path: dataDir });
+  return DataDirectory.open({
+    path: dataDir,
+    level: { tableBytes: tableBytesFor(settings.quotaBytes ?? 0) },
+  });
 }
 
 async function exists(path: string): Promise<boolean> {
@@ -44,7 +47,10 @@ async function takeOver(settings: Settings, note: (line: string) => void): Promi
   let directory: DataDirectory | undefined;
   try {
     if (walDir !== undefined) await placeLog(dataDir, walDir);
-    directory = await DataDirectory.open({ path: dataDir });
+    directory = await DataDirectory.open({
+      path: dataDir,
+      level: { tableBytes: tableBytesFor(settings.quotaBytes ?? 0) },
+    });
     await takeOverEtcd(directory, name, note, logFolder);
     return directory;
   } catch (error) {
@@ -69,7 +75,10 @@ async function openAgain(
   const { findEtcdWritesSince } = await import("@quorate/backup/etcd-traces");
   const before = await findEtcdWritesSince(dataDir);
   if (!before) return undefined;
-  const directory = await DataDirectory.open({ path: dataDir });
+  const directory = await DataDirectory.open({
+    path: dataDir,
+    level: { tableBytes: tableBytesFor(settings.quotaBytes ?? 0) },
+  });
   try {
     const { log, recovered } = await directory.openLog({ readOnly: true });
     await log.close();
