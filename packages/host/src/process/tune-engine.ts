@@ -3,7 +3,7 @@
  * They are set once the server is ready, since code that was compiled under other settings is not reused.
  */
 import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from "node:perf_hooks";
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, type HeapInfo, setFlagsFromString } from "node:v8";
 
 /** The V8 that they were measured on; others may not know them. */
 const V8_MAJOR = "13.";
@@ -27,10 +27,12 @@ const OLD_GROWTH_PERCENT = 60;
 const SMALL_STORE = { growthPercent: 160, bytesMax: 80 << 20 };
 
 /**
- * Without this flag V8 collects the whole heap after every 64 MB of new buffers: forty times while 150,000
- * pods load. It does not stay set, since a serving member's garbage would then grow with its buffers.
+ * Without this flag V8 collects the whole heap, however large, after every 64 MB of new buffers: forty times
+ * while 150,000 pods load. With it the growth factor applies to heap and buffers together.
  */
-const LOADING = { flag: "external-memory-accounted-in-global-limit", fromBytes: 96 << 20 } as const;
+const COUNTS_BUFFERS = "external-memory-accounted-in-global-limit";
+/** From this size of the buffers on, or twice that of the heap, that matters. */
+const LARGE_BYTES = 96 << 20;
 
 type Server = "api" | "store" | "arbiter";
 
@@ -39,14 +41,34 @@ let endLoading: (() => void) | undefined;
 /** From the start until `tuneEngine`. It changes nothing unless the caches turn out to be large. */
 export function tuneEngineForLoading(): void {
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
+  let isSet = false;
   const observer = new PerformanceObserver(() => {
-    if (getHeapStatistics().external_memory < LOADING.fromBytes) return;
-    observer.disconnect();
-    setFlagsFromString(`--${LOADING.flag}`);
-    endLoading = () => setFlagsFromString(`--no-${LOADING.flag}`);
+    const heap = getHeapStatistics();
+    const isWanted = heap.external_memory >= LARGE_BYTES && canCountBuffers(heap);
+    if (isWanted !== isSet) setFlagsFromString(`--${isWanted ? "" : "no-"}${COUNTS_BUFFERS}`);
+    isSet = isWanted;
   });
   observer.observe({ entryTypes: ["gc"] });
-  endLoading = () => observer.disconnect();
+  endLoading = () => {
+    observer.disconnect();
+    if (isSet) setFlagsFromString(`--no-${COUNTS_BUFFERS}`);
+  };
+}
+
+/** Safety: V8 limits heap and buffers together to twice the heap's limit, and collects all the time near it. */
+function canCountBuffers({ used_heap_size, external_memory, heap_size_limit }: HeapInfo): boolean {
+  return used_heap_size + external_memory < heap_size_limit;
+}
+
+/**
+ * The flags for a heap that is mostly watches, as with thousands of nodes: each pod write would pay for
+ * marking them. Undefined where the buffers are larger: counting them would leave the heap less room to grow.
+ */
+function largeHeapFlags(): string | undefined {
+  const heap = getHeapStatistics();
+  const share = heap.used_heap_size / (heap.used_heap_size + heap.external_memory);
+  if (heap.used_heap_size < 2 * LARGE_BYTES || share < 0.5 || !canCountBuffers(heap)) return undefined;
+  return `--heap-growing-percent=${5 * Math.ceil((OLD_GROWTH_PERCENT * share) / 5)} --${COUNTS_BUFFERS}`;
 }
 
 /** Leaves a process alone that was started with a size for its young generation. */
@@ -72,9 +94,11 @@ function steerHeap(server: Server): void {
     const spaces = getHeapSpaceStatistics();
     const sizeOf = (name: string) => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
     const factor = sizeOf("new_space") > YOUNG_BYTES_MAX * 0.75 ? 1 : 2;
-    const isSmallStore = (server === "store" || !isMarking) && sizeOf("old_space") <= SMALL_STORE.bytesMax;
-    const percent = isSmallStore ? SMALL_STORE.growthPercent : OLD_GROWTH_PERCENT;
-    const wanted = `--semi-space-growth-factor=${factor} --heap-growing-percent=${percent}`;
+    const isForStore = server === "store" ? sizeOf("old_space") <= SMALL_STORE.bytesMax : !isMarking;
+    const percent = isForStore ? SMALL_STORE.growthPercent : OLD_GROWTH_PERCENT;
+    const usual = `--heap-growing-percent=${percent} --no-${COUNTS_BUFFERS}`;
+    const old = (server === "api" && largeHeapFlags()) || usual;
+    const wanted = `--semi-space-growth-factor=${factor} ${old}`;
     if (wanted !== inForce) setFlagsFromString(wanted);
     inForce = wanted;
   };
