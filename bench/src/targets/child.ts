@@ -58,7 +58,8 @@ export async function untilReady(
   while (performance.now() < limit) {
     if (hasEnded(child.process) || child.pid === -1) break;
     if (await probe().catch(() => false)) return;
-    await pause(10);
+    // A probe costs milliseconds of CPU, which a long start would lack.
+    await pause(Math.max(10, (performance.now() - (limit - limitMs)) / 100));
   }
   const log = readFileSync(child.logFile, "utf8").slice(-2_000);
   throw new Error(`${what} did not get ready within ${limitMs / 1000} s; the end of its log:\n${log}`);

@@ -1,7 +1,10 @@
+import { once } from "node:events";
+import { gunzipSync } from "node:zlib";
 import { FeatureGates } from "@quorate/base/feature-gates";
 import { builtinSchema } from "@quorate/kinds";
+import { encodeProtobuf, encodeWatchFrame, unwrapProtobuf } from "@quorate/schema";
 import type { ExecutionContext } from "ava";
-import type { ApiClient, WatchedEvent } from "./support/api-client.ts";
+import { type ApiClient, responseOf, type WatchedEvent } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
@@ -215,4 +218,46 @@ test("a list, a watch and a deletion of a shard have the objects whose UID hashe
   t.deepEqual([names(list.items), list.metadata.shardInfo], [upper, { selector }]);
   await admin.delete(all + shard);
   t.deepEqual(names((await admin.get(all)).json.items), lower);
+});
+
+test.serial("events of small and large objects arrive whole in each encoding, also compressed", async (t) => {
+  const { admin } = t.context;
+  const schema = builtinSchema();
+  const gvk = { group: "", version: "v1", kind: "ConfigMap" };
+  const sizes = Array.from({ length: 12 }, (_, at) => 3 ** at);
+  const create = async (prefix: string, size: number, at: number) => {
+    const metadata = { name: `${prefix}-${10 + at}`, labels: { about: "sizes" } };
+    const object = { ...configMap("", { key: "x".repeat(size) }), metadata };
+    if (at % 2 === 0) await admin.post(CONFIG_MAPS, object);
+    else await admin.post(CONFIG_MAPS, encodeProtobuf(schema, gvk, object), { "content-type": PROTOBUF });
+  };
+  for (const [at, size] of sizes.entries()) await create("initial", size, at);
+  const query = "labelSelector=about=sizes&watch=1&timeoutSeconds=2&allowWatchBookmarks=true";
+  const path = `${CONFIG_MAPS}?${query}&sendInitialEvents=true&resourceVersionMatch=NotOlderThan`;
+  const streams = ["application/json", PROTOBUF].flatMap((accept) =>
+    ["identity", "gzip"].map((encoding) =>
+      admin.open("GET", path, undefined, { accept, "accept-encoding": encoding }),
+    ),
+  );
+  const responses = Promise.all(streams.map(responseOf));
+  await Promise.all(streams.map((stream) => once(stream, "response")));
+  await Promise.all(sizes.map((size, at) => create("later", size, at)));
+  const [json, gzipJson, protobuf, gzipProtobuf] = (await responses).map(({ bytes }) => bytes);
+  const added = (text: Buffer) =>
+    `${text}`
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line))
+      .filter(({ type }) => type === "ADDED")
+      .map(({ object }) => object);
+  const objects = added(json!);
+  t.deepEqual(objects.map(({ data }) => data.key.length).sort(), [...sizes, ...sizes].sort());
+  t.deepEqual(added(gunzipSync(gzipJson!)), objects);
+  for (const bytes of [protobuf!, gunzipSync(gzipProtobuf!)]) {
+    const frames = objects.map((object) =>
+      encodeWatchFrame("ADDED", gvk, unwrapProtobuf(encodeProtobuf(schema, gvk, object)).message),
+    );
+    t.true(bytes.indexOf(Buffer.concat(frames.slice(0, sizes.length))) === 0);
+    t.true(bytes.includes(Buffer.concat(frames.slice(sizes.length))));
+  }
 });

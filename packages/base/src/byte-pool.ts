@@ -25,6 +25,13 @@ export class BytePool {
     return piece;
   }
 
+  /** As `copy`, of bytes that the caller owns: they are not copied if they have their memory to themselves. */
+  keep(bytes: Buffer): Buffer {
+    return bytes.length > PIECE_BYTES_MAX && bytes.length === bytes.buffer.byteLength
+      ? bytes
+      : this.copy(bytes);
+  }
+
   /** A copy that keeps nothing else alive. */
   copy(bytes: Buffer): Buffer {
     const copy = this.allocate(bytes.length);

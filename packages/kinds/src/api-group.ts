@@ -8,7 +8,7 @@ import type { CellPrinter } from "./generic/columns.ts";
 /** Strategy, validation, warnings and printer columns of one kind. What is left out is generic. */
 export interface KindEntry<T = KubernetesObject>
   extends KindRules<T>,
-    Pick<Printer<T>, "printList" | "rowConditions"> {
+    Pick<Printer<T>, "printList" | "rowConditions" | "printedFields"> {
   /**
    * Printer columns, separated by spaces, each as `Name[:type][/format][*]`. `_` is a space in a name; `*`
    * marks a column that only `-o wide` shows (priority 1).

@@ -47,11 +47,13 @@ export function printerOf(name: GroupVersionKind, gates: FeatureGates): Printer 
     cells = defaultCells,
     printList,
     rowConditions,
+    printedFields,
   } = before && !gates.hasChange(before.change) ? { ...entry, ...before } : entry;
   return {
     columns: columns.split(" ").map(parseColumn),
     print: cells,
     ...(printList && { printList }),
     ...(rowConditions && { rowConditions }),
+    ...(printedFields && { printedFields }),
   };
 }

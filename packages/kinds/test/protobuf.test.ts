@@ -13,6 +13,7 @@ import {
   unwrapProtobuf,
   writeItemHead,
 } from "@quorate/schema";
+import type { Pod } from "@quorate/schema/api/core/v1";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { type CodecRow, type DecodeRow, readFixture } from "./support/fixture.ts";
@@ -152,4 +153,30 @@ test("every cut of a message is rejected or read, never more", (t) => {
 test("kinds without field numbers have no protobuf", (t) => {
   t.false(hasProtobuf(schema, { group: "meta.k8s.io", version: "v1", kind: "Table" }));
   t.true(hasProtobuf(schema, configMap));
+});
+
+test("the printed fields of a stored pod give the row that the whole pod does", (t) => {
+  const gvk = { group: "", version: "v1", kind: "Pod" };
+  const { printer } = schema.kindOf(gvk);
+  const messages = new StoredMessages(schema, gvk);
+  const filled = readFixture<CodecRow>("codec").find(({ json }) => json.startsWith('{"kind":"Pod",'))!;
+  const changes = [
+    () => {},
+    (pod: Pod) => delete pod.metadata.deletionTimestamp,
+    (pod: Pod) => delete pod.status.initContainerStatuses![0]!.state.terminated,
+    (pod: Pod) => delete pod.status.initContainerStatuses,
+    (pod: Pod) => delete pod.status.containerStatuses![0]!.state.waiting,
+    (pod: Pod) => delete pod.status.containerStatuses![0]!.state.terminated,
+    (pod: Pod) => Object.assign(pod, { status: { phase: "Failed" } }),
+  ];
+  const pod = JSON.parse(filled.json);
+  const rows = changes.map((change) => {
+    change(pod);
+    const message = messages.served(messages.encode(pod), 7)!;
+    const masked = messages.decodeMasked(message, printer.printedFields!);
+    t.deepEqual(printer.print(masked, 0), printer.print(messages.decode(message), 0));
+    t.false("volumes" in (masked.spec as JsonObject));
+    return printer.print(masked, 0).join();
+  });
+  t.true(new Set(rows).size >= 5, rows.join("\n"));
 });

@@ -1,5 +1,6 @@
 /** An object as the stores return it: its served bytes, decoded only on demand. */
 import type { JsonValue, KubernetesObject, ObjectMeta } from "@quorate/object";
+import type { FieldMask } from "@quorate/schema";
 
 /** One object revision, shared by get, list and watch. Immutable. */
 export interface StoredObject {
@@ -25,9 +26,10 @@ export interface StoredObject {
   decode(): KubernetesObject;
   /**
    * As `decode`, for a caller that reads few of the fields, and not `metadata.managedFields`: JSON is parsed
-   * without those, and the large fields of protobuf are decoded when they are read.
+   * without those, and the large fields of protobuf are decoded when they are read. With a
+   * mask, the fields outside it may be absent.
    */
-  decodeSparsely(): KubernetesObject;
+  decodeSparsely(mask?: FieldMask): KubernetesObject;
   /**
    * Encoded once for each (group version, media type), then shared; `encode` makes the bytes on the first
    * call.

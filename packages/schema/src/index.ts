@@ -14,6 +14,7 @@ export {
   objectAt,
   objectOrNew,
 } from "./defaulter.ts";
+export type { FieldMask, Masked } from "./field-mask.ts";
 export type {
   FieldTable,
   GroupTable,
@@ -33,6 +34,7 @@ export { decodeMessage } from "./protobuf/decode-message.ts";
 export { encodeMessage } from "./protobuf/encode-message.ts";
 export {
   decodeProtobuf,
+  ENVELOPE_TAIL,
   encodeProtobuf,
   encodeWatchFrame,
   hasProtobuf,
@@ -41,6 +43,7 @@ export {
   type ProtobufListFrame,
   protobufListFrame,
   unwrapProtobuf,
+  watchFrameHead,
   wrapProtobuf,
   writeItemHead,
 } from "./protobuf/envelope.ts";

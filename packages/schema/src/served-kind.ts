@@ -3,6 +3,7 @@
  * selectable fields, scale, conversion, strategy. There are two providers: the generated tables
  * (`table-kind.ts` in package kinds) and CRDs. No caller looks any of this up by group and kind.
  */
+
 import type {
   ColumnDefinition,
   JsonObject,
@@ -13,6 +14,7 @@ import type {
   TableRow,
 } from "@quorate/object";
 import type { DefaultsContext } from "./defaulter.ts";
+import type { FieldMask } from "./field-mask.ts";
 import type { KindStrategy } from "./strategy/kind-strategy.ts";
 
 /** What was read, and what was left out of it. */
@@ -37,6 +39,8 @@ export interface Printer<T = KubernetesObject> {
   printList?(objects: readonly T[], nowMs: number): PrintedList;
   /** Conditions that a row carries. */
   rowConditions?(object: T): TableRow["conditions"];
+  /** All that `print` and `rowConditions` read; worth giving for a kind with many large objects. */
+  readonly printedFields?: FieldMask;
 }
 
 /** What a Scale shows of an object. */

@@ -36,6 +36,8 @@ export class GzipSink implements ResponseSink {
   readonly #drainListeners = new Set<() => void>();
   /** Settles when all that was written has been passed on; absent if it has. */
   #pending: Promise<void> | undefined;
+  /** Writes that are yet to be deflated. */
+  readonly #gathered: Buffer[] = [];
   #isDeflating = true;
   #isEnded = false;
   #checksum = 0;
@@ -66,14 +68,26 @@ export class GzipSink implements ResponseSink {
 
   /** The bytes must never change. */
   write(bytes: Buffer): boolean {
+    if (!this.#isDeflating && this.#pending === undefined) {
+      this.#count(bytes);
+      return this.#sink.write(storedBlocks(bytes));
+    }
+    if (this.#gathered.push(bytes) === 1) this.#enqueue(() => this.#deflateGathered());
+    return false;
+  }
+
+  /** Objects of one kind are alike: together they take a fraction of the time and space that each would. */
+  async #deflateGathered(): Promise<void> {
+    const parts = this.#gathered.splice(0);
+    const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    this.#count(bytes);
+    const blocks = await deflate(bytes, DEFLATE_OPTIONS).catch(() => storedBlocks(bytes));
+    if (!this.destroyed) this.#sink.write(blocks);
+  }
+
+  #count(bytes: Buffer): void {
     this.#checksum = zlib.crc32(bytes, this.#checksum);
     this.#length += bytes.length;
-    if (!this.#isDeflating && this.#pending === undefined) return this.#sink.write(storedBlocks(bytes));
-    this.#enqueue(async () => {
-      const blocks = await deflate(bytes, DEFLATE_OPTIONS).catch(() => storedBlocks(bytes));
-      if (!this.destroyed) this.#sink.write(blocks);
-    });
-    return false;
   }
 
   end(): void {

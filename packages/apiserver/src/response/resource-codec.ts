@@ -109,7 +109,7 @@ export class ResourceCodec {
   /** As `decode`, without the managed fields: up to half of an object, and in no built-in column. */
   decodeForPrinting(stored: StoredObject): KubernetesObject {
     if (!this.#isStorage || this.itemsNameKind) return this.decode(stored);
-    return stored.decodeSparsely();
+    return stored.decodeSparsely(this.kind.printer.printedFields);
   }
 
   readonly #encodeJson = (stored: StoredObject): Buffer => Buffer.from(goJson(this.decode(stored)));

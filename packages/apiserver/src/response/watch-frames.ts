@@ -1,11 +1,19 @@
 /**
  * Events of a watch as bytes: JSON lines or length-prefixed protobuf. A frame depends on the event and the
  * form alone, so that it is made once for all watchers; only Table rows, which hold ages, are made for each.
+ * A large object is not copied into a frame: its cached bytes are sent between a head and a tail.
  */
-import { type GroupVersionKind, goJson, type JsonObject, type KubernetesObject } from "@quorate/object";
+import { type GroupVersionKind, goJson, type JsonObject } from "@quorate/object";
 import type { StoredObject, WatchEvent, WatchEventType } from "@quorate/registry";
-import { encodeProtobuf, encodeWatchFrame, type SchemaRegistry, unwrapProtobuf } from "@quorate/schema";
-import type { FrameEncoder } from "../verbs/watch-writer.ts";
+import {
+  ENVELOPE_TAIL,
+  encodeProtobuf,
+  encodeWatchFrame,
+  type SchemaRegistry,
+  unwrapProtobuf,
+  watchFrameHead,
+} from "@quorate/schema";
+import { type FrameEncoder, LARGE_EVENT_BYTES } from "../verbs/watch-writer.ts";
 import type { MediaType } from "./media-type.ts";
 import { PARTIAL, partialJson, type ResourceCodec } from "./resource-codec.ts";
 import { rowTable, type TableOptions } from "./table-chunks.ts";
@@ -43,23 +51,37 @@ export function frameEncoder(
   const { encoding, form } = media;
   if (form === "Table") return tableEncoder(codec, options);
   const key = `${encoding} ${form || codec.apiVersion}${form && media.metaVersion}`;
-  const encode = encoding === "protobuf" ? protobufFrame(codec, media) : jsonFrames(codec, media);
-  return (event) => (event.type === "ERROR" ? errorFrame(schema, event, encoding) : event.frame(key, encode));
+  const encode = encoding === "protobuf" ? protobufFrames(codec, media, key) : jsonFrames(codec, media, key);
+  return (event, parts) => {
+    if (event.type === "ERROR") parts.push(errorFrame(schema, event, encoding));
+    else encode(event, parts);
+  };
 }
 
 type Encode = (type: WatchEventType, object: StoredObject) => Buffer;
 
-function jsonFrames(codec: ResourceCodec, media: MediaType): Encode {
-  if (media.form === "") return (type, object) => jsonFrame(type, codec.json(object));
-  return (type, object) => jsonFrame(type, partialJson(codec.metadataJson(object), media.metaVersion));
+function jsonFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, key: string): FrameEncoder {
+  const whole: Encode = (type, object) =>
+    jsonFrame(type, form === "" ? codec.json(object) : partialJson(codec.metadataJson(object), metaVersion));
+  return (event, parts) => {
+    const { type, object } = event;
+    if (form === "" && object.bytes >= LARGE_EVENT_BYTES && codec.holdsJson(object)) {
+      parts.push(HEADS[type], codec.json(object), END);
+    } else parts.push(event.frame(key, whole));
+  };
 }
 
-function protobufFrame(codec: ResourceCodec, media: MediaType): Encode {
-  if (media.form === "") {
-    return (type, object) => encodeWatchFrame(type, codec.resource, codec.message(object));
-  }
-  const kind = { ...PARTIAL, version: media.metaVersion };
-  return (type, object) => encodeWatchFrame(type, kind, codec.partialMessage(object));
+function protobufFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, key: string): FrameEncoder {
+  const kind = form === "" ? codec.resource : { ...PARTIAL, version: metaVersion };
+  const messageOf = (object: StoredObject) =>
+    form === "" ? codec.message(object) : codec.partialMessage(object);
+  const whole: Encode = (type, object) => encodeWatchFrame(type, kind, messageOf(object));
+  const head: Encode = (type, object) => watchFrameHead(type, kind, messageOf(object));
+  return (event, parts) => {
+    const { object } = event;
+    if (object.bytes < LARGE_EVENT_BYTES) parts.push(event.frame(key, whole));
+    else parts.push(event.frame(key, head), messageOf(object), ENVELOPE_TAIL);
+  };
 }
 
 function errorFrame(schema: SchemaRegistry, event: WatchEvent, encoding: MediaType["encoding"]): Buffer {
@@ -72,11 +94,12 @@ function errorFrame(schema: SchemaRegistry, event: WatchEvent, encoding: MediaTy
 function tableEncoder(codec: ResourceCodec, options: () => TableOptions): FrameEncoder {
   const { printer } = codec.kind;
   let columns = goJson(printer.columns);
-  return (event) => {
-    if (event.type === "ERROR") return jsonFrame("ERROR", event.object.json);
-    const object: KubernetesObject = codec.decode(event.object);
-    const json = rowTable(printer, object, columns, options());
+  const tableOf = (stored: StoredObject): Buffer => {
+    const json = rowTable(printer, codec.decode(stored), columns, options());
     columns = "null";
-    return jsonFrame(event.type, Buffer.from(json));
+    return Buffer.from(json);
+  };
+  return ({ type, object }, parts) => {
+    parts.push(jsonFrame(type, type === "ERROR" ? object.json : tableOf(object)));
   };
 }

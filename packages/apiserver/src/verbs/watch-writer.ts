@@ -13,8 +13,11 @@ const BATCH_EVENTS_MAX = 64;
 /** Frames up to this size are sent together as one write. */
 const JOINED_BYTES_MAX = 128 * 1024;
 
-/** The encoded form of an event, shared between watchers wherever it can be. */
-export type FrameEncoder = (event: WatchEvent) => Buffer;
+/** From this size on, copying an event costs more than writing it in parts. */
+export const LARGE_EVENT_BYTES = 2048;
+
+/** Appends the parts of an event's frame, which are shared between watchers wherever they can be. */
+export type FrameEncoder = (event: WatchEvent, parts: Buffer[]) => void;
 
 /** Is notified of what a stream sends and when it ends. */
 export interface WatchObserver {
@@ -99,18 +102,16 @@ export class WatchWriter implements TrackedWatch {
 
   /** False where the client is to catch up first. */
   #send(events: readonly WatchEvent[]): boolean {
-    const frames: Buffer[] = [];
+    const sink = this.#sink;
+    const parts: Buffer[] = [];
+    for (const event of events) this.#encode(event, parts);
     let bytes = 0;
-    for (const event of events) {
-      const frame = this.#encode(event);
-      bytes += frame.length;
-      frames.push(frame);
-    }
+    for (const part of parts) bytes += part.length;
+    const bytesMax = sink.joinsWrites ? events.length * LARGE_EVENT_BYTES : JOINED_BYTES_MAX;
     let goesOn = true;
-    if (frames.length === 1) goesOn = this.#sink.write(frames[0]!);
-    else if (bytes <= JOINED_BYTES_MAX && !this.#sink.keepsWrites)
-      goesOn = this.#sink.write(joinFrames(frames, bytes));
-    else for (const frame of frames) goesOn = this.#sink.write(frame);
+    if (parts.length > 1 && bytes <= bytesMax && !sink.keepsWrites)
+      goesOn = sink.write(joinFrames(parts, bytes));
+    else for (const part of parts) goesOn = sink.write(part);
     this.#observer.sent(events.length, bytes);
     if (this.#initialEventsSent !== undefined && events.some(({ type }) => type === "BOOKMARK")) {
       this.#initialEventsSent();

@@ -110,9 +110,14 @@ function contentTypeOf({ encoding }: MediaType): string {
   return encoding === "json" ? type : `${type};stream=watch`;
 }
 
-/** WebSocket messages are delimited, so a protobuf frame needs no length prefix. */
+/** WebSocket messages are delimited, so each is one part, and a protobuf frame needs no length prefix. */
 function messageEncoder(frame: FrameEncoder, { encoding }: MediaType): FrameEncoder {
-  return encoding === "json" ? frame : (event) => frame(event).subarray(FRAME_LENGTH_BYTES);
+  return (event, messages) => {
+    const parts: Buffer[] = [];
+    frame(event, parts);
+    const whole = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    messages.push(encoding === "json" ? whole : whole.subarray(FRAME_LENGTH_BYTES));
+  };
 }
 
 /** Without timeoutSeconds, the timeout is jittered so that watches don't all reconnect together. */

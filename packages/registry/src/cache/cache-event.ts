@@ -2,9 +2,13 @@
  * One change of one object, shared by all watchers of its resource. Its frames are encoded once for each form
  * and cached while the event is recent: almost all watchers read an event soon after it arrives.
  */
+import { BytePool } from "@quorate/base";
 import type { WatchEvent, WatchEventType } from "../resource-store.ts";
 import type { StoredObject } from "../stored-object.ts";
 import type { CachedObject } from "./cached-object.ts";
+
+/** In Node's pool a cached frame would keep a slab of short-lived buffers until a full garbage collection. */
+const framePool = new BytePool();
 
 /** A view of an event with the type that a watcher's selector gives it. */
 export class TypedEvent implements WatchEvent {
@@ -31,7 +35,7 @@ export class TypedEvent implements WatchEvent {
   frame(form: string, encode: (type: WatchEventType, object: StoredObject) => Buffer): Buffer {
     let frame = this.#frames?.get(form);
     if (!frame) {
-      frame = encode(this.type, this.object);
+      frame = framePool.keep(encode(this.type, this.object));
       this.#frames ??= new Map();
       this.#frames.set(form, frame);
     }
@@ -47,6 +51,17 @@ export class TypedEvent implements WatchEvent {
       this.#views.set(object, view);
     }
     return view;
+  }
+}
+
+/** An initial event: only one watcher gets it, so its frame is not cached. */
+export class InitialEvent extends TypedEvent {
+  constructor(object: StoredObject) {
+    super("ADDED", object.revision, object);
+  }
+
+  override frame(_form: string, encode: (type: WatchEventType, object: StoredObject) => Buffer): Buffer {
+    return encode(this.type, this.object);
   }
 }
 

@@ -15,7 +15,7 @@ import {
   parseJson,
   rememberStoredRawExtensions,
 } from "@quorate/object";
-import type { Kind, KindVersions, StoredMessages } from "@quorate/schema";
+import type { FieldMask, Kind, KindVersions, StoredMessages } from "@quorate/schema";
 import type { StoredObject } from "../stored-object.ts";
 import { pathOf, valueEnd } from "./json-bytes.ts";
 import { readLabels, readMessageLabels } from "./read-labels.ts";
@@ -163,9 +163,9 @@ export class CachedObject implements StoredObject {
     return rememberStoredRawExtensions(parseJson(json.toString("utf8")) as KubernetesObject, json);
   }
 
-  decodeSparsely(): KubernetesObject {
+  decodeSparsely(mask?: FieldMask): KubernetesObject {
     const messages = this.#ownMessages;
-    if (messages) return messages.decode(this.#bytes, true);
+    if (messages) return mask ? messages.decodeMasked(this.#bytes, mask) : messages.decode(this.#bytes, true);
     const json = this.#bytes;
     const at = MANAGED_FIELDS.offsetIn(json);
     if (at < 0) return this.decode();
@@ -240,7 +240,7 @@ export class CachedObject implements StoredObject {
   encoded(form: string, encode: (stored: StoredObject) => Buffer): Buffer {
     const known = this.findEncoded(form);
     if (known !== undefined) return known;
-    const bytes = encodingPool.copy(encode(this));
+    const bytes = encodingPool.keep(encode(this));
     this.#encodings = { form, bytes, next: this.#encodings };
     return bytes;
   }
@@ -277,8 +277,8 @@ export class CachedObject implements StoredObject {
     const { namespace, name } = this;
     if (this.#foreign) return new CachedObject(namespace, name, revision, this.#bytes, this.#foreign);
     const bytes =
-      this.#messages?.withVersion(this.#bytes, revision) ??
-      replaceVersion(this.#bytes, this.revision, revision);
+      this.#messages?.withVersion(this.#bytes, revision, encodingPool) ??
+      encodingPool.keep(replaceVersion(this.#bytes, this.revision, revision));
     const object = new CachedObject(namespace, name, revision, bytes);
     object.#messages = this.#messages;
     return object;

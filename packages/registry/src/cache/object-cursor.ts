@@ -7,7 +7,7 @@
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
 import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
-import { type CacheEvent, TypedEvent } from "./cache-event.ts";
+import { type CacheEvent, InitialEvent, TypedEvent } from "./cache-event.ts";
 import type { CachedObject } from "./cached-object.ts";
 import type { EventRing } from "./event-ring.ts";
 import { plainObject } from "./plain-object.ts";
@@ -137,7 +137,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (!initial) return;
     while (this.#initialAt < initial.length && into.length < end) {
       const object = initial[this.#initialAt++]!;
-      if (this.#isReadable(object)) into.push(new TypedEvent("ADDED", object.revision, object));
+      if (this.#isReadable(object)) into.push(new InitialEvent(object));
       else if (!this.#initial) return;
     }
     if (this.#initialAt < initial.length || into.length >= end) return;

@@ -47,12 +47,22 @@ function numberAt(text: string, from: number, to: number): number {
   return value;
 }
 
+/** The times of one object, and of its siblings, are mostly the same few. */
+const RECENT_TIMES = 256;
+const recentSeconds = new Float64Array(RECENT_TIMES).fill(Number.NaN);
+const recentTexts = new Array<string>(RECENT_TIMES).fill("");
+
 /** `2006-01-02T15:04:05Z`. */
 export function formatSeconds(seconds: number): string {
+  const slot = seconds & (RECENT_TIMES - 1);
+  if (recentSeconds[slot] === seconds) return recentTexts[slot]!;
   const days = Math.floor(seconds / SECONDS_OF_DAY);
   const rest = seconds - days * SECONDS_OF_DAY;
   const time = `${two(Math.floor(rest / 3600))}:${two(Math.floor(rest / 60) % 60)}:${two(rest % 60)}`;
-  return `${civilFromDays(days)}T${time}Z`;
+  recentSeconds[slot] = seconds;
+  // Joined, since a concatenation is a tree that is slow to read.
+  recentTexts[slot] = [civilFromDays(days), "T", time, "Z"].join("");
+  return recentTexts[slot];
 }
 
 /** `2006-01-02T15:04:05.000000Z`. */

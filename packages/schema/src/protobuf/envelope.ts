@@ -38,25 +38,30 @@ export function encodeProtobuf(schema: SchemaRegistry, gvk: GroupVersionKind, ob
  * it.
  */
 export function wrapProtobuf(gvk: GroupVersionKind, message: Uint8Array): Buffer {
-  return wrapInto(Buffer.allocUnsafe(wrappedBytes(gvk, message)), 0, gvk, message);
+  const bytes = Buffer.allocUnsafe(wrappedBytes(gvk, message));
+  return endEnvelope(bytes, beginEnvelope(bytes, 0, gvk, message), message);
 }
 
 function wrappedBytes(gvk: GroupVersionKind, { length }: Uint8Array): number {
   return envelopeNames(gvk).length + itemHeadBytes(length) + length + ENVELOPE_TAIL.length;
 }
 
-function wrapInto(bytes: Buffer, start: number, gvk: GroupVersionKind, message: Uint8Array): Buffer {
+/** Returns the place of the message. */
+function beginEnvelope(bytes: Buffer, start: number, gvk: GroupVersionKind, message: Uint8Array): number {
   const names = envelopeNames(gvk);
   bytes.set(names, start);
   // The message has the number in its envelope that items have in a list.
-  const at = writeItemHead(bytes, start + names.length, message.length);
+  return writeItemHead(bytes, start + names.length, message.length);
+}
+
+function endEnvelope(bytes: Buffer, at: number, message: Uint8Array): Buffer {
   bytes.set(message, at);
   bytes.set(ENVELOPE_TAIL, at + message.length);
   return bytes;
 }
 
-/** Encoding and type of the content, both empty. */
-const ENVELOPE_TAIL = Buffer.from([TAG_3_BYTES, 0, TAG_4_BYTES, 0]);
+/** What follows the message in an envelope: encoding and type of the content, both empty. */
+export const ENVELOPE_TAIL = Buffer.from([TAG_3_BYTES, 0, TAG_4_BYTES, 0]);
 
 /** What comes before a message of so many bytes. */
 function envelopeHead(gvk: GroupVersionKind, messageBytes: number): Buffer {
@@ -192,14 +197,26 @@ export function writeVarint(into: Buffer | number[], at: number, value: number):
 
 /** A frame of a protobuf watch: four bytes of length (big endian), then the event with its object. */
 export function encodeWatchFrame(eventType: string, gvk: GroupVersionKind, message: Uint8Array): Buffer {
+  const frame = watchFrameHead(eventType, gvk, message, message.length + ENVELOPE_TAIL.length);
+  return endEnvelope(frame, frame.length - ENVELOPE_TAIL.length - message.length, message);
+}
+
+/** What precedes the message in such a frame, followed by `room` unset bytes. ENVELOPE_TAIL ends a frame. */
+export function watchFrameHead(
+  eventType: string,
+  gvk: GroupVersionKind,
+  message: Uint8Array,
+  room = 0,
+): Buffer {
   const objectBytes = wrappedBytes(gvk, message);
   const rawBytes = itemHeadBytes(objectBytes) + objectBytes;
   const eventBytes = 2 + eventType.length + itemHeadBytes(rawBytes) + rawBytes;
-  const frame = Buffer.allocUnsafe(4 + eventBytes);
+  const frame = Buffer.allocUnsafe(4 + eventBytes - message.length - ENVELOPE_TAIL.length + room);
   let at = frame.writeUInt32BE(eventBytes);
   frame[at++] = TAG_1_BYTES;
   frame[at++] = eventType.length;
   at = writeItemHead(frame, at + frame.write(eventType, at, "latin1"), rawBytes);
   frame[at++] = TAG_1_BYTES;
-  return wrapInto(frame, writeVarint(frame, at, objectBytes), gvk, message);
+  beginEnvelope(frame, writeVarint(frame, at, objectBytes), gvk, message);
+  return frame;
 }

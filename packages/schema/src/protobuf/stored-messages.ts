@@ -7,6 +7,7 @@
 import { BoundedCache, type BytePool } from "@quorate/base";
 import type { GroupVersionKind, JsonObject, JsonValue, KubernetesObject } from "@quorate/object";
 import { type Resolve, STRUCT } from "../decode/type-plan.ts";
+import { type FieldMask, maskType } from "../field-mask.ts";
 import type { TypeTable } from "../kind.ts";
 import { apiVersionOf, type SchemaRegistry } from "../schema-registry.ts";
 import { BackwardWriter } from "./backward-writer.ts";
@@ -40,6 +41,7 @@ export class StoredMessages {
   readonly #type: TypeTable;
   readonly #resolve: Resolve;
   readonly #paths = new BoundedCache<string, readonly (ProtoField | undefined)[]>(PATHS_MAX);
+  readonly #maskedPlans = new WeakMap<FieldMask, ProtoPlan>();
   #knownPlan: ProtoPlan | undefined;
 
   constructor(schema: SchemaRegistry, gvk: GroupVersionKind) {
@@ -103,9 +105,24 @@ export class StoredMessages {
 
   /** A fresh object; see `lazy-fields.ts` for `isLazy`. */
   decode(message: Buffer, isLazy = false): KubernetesObject {
+    return this.#decode(this.#plan, message, isLazy);
+  }
+
+  /** A fresh object with only the fields of a mask, which should be a constant. */
+  decodeMasked(message: Buffer, mask: FieldMask): KubernetesObject {
+    let plan = this.#maskedPlans.get(mask);
+    if (plan === undefined) {
+      const { type, resolve } = maskType(this.#type, mask, this.#resolve);
+      plan = protoPlanOf(type, resolve);
+      this.#maskedPlans.set(mask, plan);
+    }
+    return this.#decode(plan, message, false);
+  }
+
+  #decode(plan: ProtoPlan, message: Buffer, isLazy: boolean): KubernetesObject {
     const decoder = new MessageDecoder(new ForwardReader(message), isLazy);
     const object = { kind: this.#kind, apiVersion: this.#apiVersion };
-    return decoder.struct(this.#plan, message.length, object) as unknown as KubernetesObject;
+    return decoder.struct(plan, message.length, object) as unknown as KubernetesObject;
   }
 
   json(message: Buffer): Buffer {

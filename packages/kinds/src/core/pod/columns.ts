@@ -6,6 +6,7 @@
  *   else the first container with something to say  ->  CrashLoopBackOff, Completed, OOMKilled, ...
  */
 import { ageOf, parseTime, type TableRow } from "@quorate/object";
+import type { Masked } from "@quorate/schema";
 import type {
   ContainerStateTerminated,
   ContainerStatus,
@@ -14,6 +15,37 @@ import type {
 } from "@quorate/schema/api/core/v1";
 import { ageCell, containerCells, formatLabels, hasTrueCondition, nameOf } from "../../generic/columns.ts";
 import { isSidecar } from "./containers.ts";
+
+const CONTAINER_STATUS = {
+  ready: true,
+  restartCount: true,
+  state: { waiting: { reason: true }, running: {}, terminated: true },
+  lastState: { terminated: { finishedAt: true } },
+} as const;
+
+/** All that a pod's row shows: a tenth of its values. */
+export const POD_PRINTED_FIELDS = {
+  kind: true,
+  apiVersion: true,
+  metadata: { name: true, creationTimestamp: true, deletionTimestamp: true },
+  spec: {
+    initContainers: { name: true, restartPolicy: true },
+    containers: {},
+    nodeName: true,
+    readinessGates: true,
+  },
+  status: {
+    phase: true,
+    reason: true,
+    conditions: { type: true, status: true, reason: true },
+    nominatedNodeName: true,
+    podIPs: true,
+    initContainerStatuses: { ...CONTAINER_STATUS, name: true, started: true },
+    containerStatuses: CONTAINER_STATUS,
+  },
+} as const;
+
+type PrintedPod = Masked<Pod, typeof POD_PRINTED_FIELDS>;
 
 /** What the containers' states add up to. */
 interface Summary {
@@ -24,7 +56,7 @@ interface Summary {
 }
 
 /** The cells of a Pod, in the order of its columns. */
-export function podCells(pod: Pod, nowMs: number, showsFailure = true): unknown[] {
+export function podCells(pod: PrintedPod, nowMs: number, showsFailure = true): unknown[] {
   const { spec, status } = pod;
   const sidecars = new Set(spec.initContainers?.filter(isSidecar).map(({ name }) => name));
   const total = (spec.containers?.length ?? 0) + sidecars.size;
@@ -47,21 +79,21 @@ export function podCells(pod: Pod, nowMs: number, showsFailure = true): unknown[
 }
 
 /** Rows of finished pods carry a condition, by which clients tell them apart. */
-export function podRowConditions(pod: Pod): TableRow["conditions"] {
+export function podRowConditions(pod: PrintedPod): TableRow["conditions"] {
   const reason = pod.status.phase;
   if (reason !== "Succeeded" && reason !== "Failed") return undefined;
   const message = reason === "Succeeded" ? "The pod has completed successfully." : "The pod failed.";
   return [{ type: "Completed", status: "True", reason, message }];
 }
 
-function deletionReason(pod: Pod): string | undefined {
+function deletionReason(pod: PrintedPod): string | undefined {
   if (!pod.metadata.deletionTimestamp) return undefined;
   if (pod.status.reason === "NodeLost") return "Unknown";
   const phase = pod.status.phase;
   return phase === "Succeeded" || phase === "Failed" ? undefined : "Terminating";
 }
 
-function summarize(pod: Pod, sidecars: ReadonlySet<string>, showsFailure: boolean): Summary {
+function summarize(pod: PrintedPod, sidecars: ReadonlySet<string>, showsFailure: boolean): Summary {
   const { status } = pod;
   const summary: Summary = {
     ready: 0,
@@ -82,7 +114,10 @@ function summarize(pod: Pod, sidecars: ReadonlySet<string>, showsFailure: boolea
   return summary;
 }
 
-function countRestarts(container: ContainerStatus, into: { restarts: number; lastRestart: string }): void {
+function countRestarts(
+  container: Masked<ContainerStatus, typeof CONTAINER_STATUS>,
+  into: { restarts: number; lastRestart: string },
+): void {
   into.restarts += container.restartCount;
   const finished = container.lastState.terminated?.finishedAt;
   if (!finished) return;
@@ -92,7 +127,7 @@ function countRestarts(container: ContainerStatus, into: { restarts: number; las
 
 /** Returns whether an init container still blocks the others; its reason is the pod's. */
 function readInitContainers(
-  pod: Pod,
+  pod: PrintedPod,
   sidecars: ReadonlySet<string>,
   summary: Summary,
   ofSidecars: { restarts: number; lastRestart: string },
@@ -122,7 +157,7 @@ function exitReason({ reason, signal, exitCode }: ContainerStateTerminated): str
   return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 
-function readContainers(pod: Pod, summary: Summary, showsFailure: boolean): void {
+function readContainers(pod: PrintedPod, summary: Summary, showsFailure: boolean): void {
   let running = false;
   let errorReason = "";
   const containers = pod.status.containerStatuses ?? [];
@@ -147,7 +182,7 @@ function readContainers(pod: Pod, summary: Summary, showsFailure: boolean): void
   else if (running) summary.reason = "NotReady";
 }
 
-function readinessGates(pod: Pod): string {
+function readinessGates(pod: PrintedPod): string {
   const gates = pod.spec.readinessGates ?? [];
   if (gates.length === 0) return "<none>";
   const open = gates.filter((gate) => hasTrueCondition(pod, gate.conditionType));

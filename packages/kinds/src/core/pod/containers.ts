@@ -22,6 +22,6 @@ export function someContainer(spec: PodSpec, test: (container: Container) => boo
 }
 
 /** Whether an init container keeps running beside the regular ones. */
-export function isSidecar(container: Container): boolean {
+export function isSidecar(container: Pick<Container, "restartPolicy">): boolean {
   return container.restartPolicy === "Always";
 }

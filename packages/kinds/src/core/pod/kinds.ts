@@ -1,7 +1,7 @@
 /** The rules and columns of Pod and PodTemplate. */
 import type { Pod, PodTemplate } from "@quorate/schema/api/core/v1";
 import { defineKind } from "../../api-group.ts";
-import { podCells, podRowConditions, podTemplateCells } from "./columns.ts";
+import { POD_PRINTED_FIELDS, podCells, podRowConditions, podTemplateCells } from "./columns.ts";
 import { podStrategy } from "./strategy.ts";
 import { validatePod, validatePodTemplateObject } from "./validation/pod.ts";
 import { validateResize } from "./validation/resize.ts";
@@ -26,6 +26,7 @@ export const podKind = defineKind<Pod>({
   cells: (pod, nowMs) => podCells(pod, nowMs),
   printedBefore: { change: "FailedContainerShown", cells: (pod, nowMs) => podCells(pod, nowMs, false) },
   rowConditions: podRowConditions,
+  printedFields: POD_PRINTED_FIELDS,
 });
 
 export const podTemplateKind = defineKind<PodTemplate>({
