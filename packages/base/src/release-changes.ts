@@ -124,6 +124,8 @@ export const RELEASE_CHANGES = {
   InitAnnotationsDroppedLate: 37,
   /** The range of a request policy must fit an int64. */
   RequestRangeInt64: 37,
+  /** Deleting a Service leaves its Endpoints to kube-controller-manager. */
+  EndpointsOutliveService: 37,
 } as const;
 
 /** The name of a change. */

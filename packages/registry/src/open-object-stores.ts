@@ -118,6 +118,7 @@ class KvObjectStores implements ObjectStores {
         random,
         feed,
         cacheOf,
+        endpoints: () => this.store("", "endpoints"),
         serviceCidrs,
         nodePorts,
         loaded: started,

@@ -1,4 +1,7 @@
 import { seededRandom } from "@quorate/base";
+import { FeatureGates } from "@quorate/base/feature-gates";
+import { effectiveVersion } from "@quorate/base/kubernetes-version";
+import { builtinSchema } from "@quorate/kinds";
 import type { KubernetesObject } from "@quorate/object";
 import { objectsIn, stringIn, stringsIn } from "@quorate/object";
 import { encodeProtobuf } from "@quorate/schema";
@@ -301,3 +304,33 @@ test("addresses are written as RFC 5952 says", (t) => {
   for (const outside of ["10.0.0.0", "10.0.0.255", "10.0.1.1", "::1", "x"])
     t.false(range.contains(outside), outside);
 });
+
+for (const [release, emulated, left] of [
+  [36, 36, ["dry", "other"]],
+  [37, 36, ["dry", "finalized", "other", "plain"]],
+] as const) {
+  test(`in release 1.${release}, deleting Services leaves the Endpoints ${left}`, async (t) => {
+    const gates = new FeatureGates({ version: effectiveVersion(release, emulated) });
+    const { create, services, stores } = await openServices(t, { schema: builtinSchema({ gates }) });
+    const endpoints = stores.store("", "endpoints");
+    for (const name of ["dry", "finalized", "other", "plain"]) {
+      await create(name);
+      const object = { kind: "Endpoints", apiVersion: "v1", metadata: { name, namespace: "ns" } };
+      await endpoints.create(object, context("ns"));
+    }
+    const setFinalizers = (...finalizers: string[]) =>
+      services.update(
+        "ns",
+        "finalized",
+        (current) => ({ ...current!, metadata: { ...current!.metadata, finalizers } }),
+        context("ns"),
+      );
+    await create("none");
+    await setFinalizers("example.com/hold");
+    for (const name of ["finalized", "none", "plain"]) await services.delete("ns", name, {}, context("ns"));
+    await services.delete("ns", "dry", {}, context("ns", "", { dryRun: true }));
+    t.true((await names(endpoints)).includes("finalized"));
+    await setFinalizers();
+    t.deepEqual(await names(endpoints), [...left]);
+  });
+}

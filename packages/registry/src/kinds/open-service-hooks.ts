@@ -6,12 +6,13 @@ import type { Kv } from "@quorate/mvcc";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { ChangeFeed } from "../cache/change-feed.ts";
 import { ResourceCache } from "../cache/resource-cache.ts";
+import type { ResourceStore } from "../resource-store.ts";
 import { STORE_DEFAULTS } from "../store-defaults.ts";
 import type { KindHooks } from "../verbs/write-environment.ts";
 import { readPortBitmap } from "./port-bitmap.ts";
 import { PortRange } from "./port-range.ts";
 import { ServiceAddresses } from "./service-addresses.ts";
-import { serviceHooks } from "./service-hooks.ts";
+import { deleteEndpoints, serviceHooks } from "./service-hooks.ts";
 import { ServicePorts } from "./service-ports.ts";
 
 /** The ranges, and the caches that hold the allocations. */
@@ -26,6 +27,7 @@ export interface ServiceRangeOptions {
   readonly feed: ChangeFeed;
   /** The cache of a built-in resource in version v1. */
   readonly cacheOf: (group: string, resource: string) => ResourceCache;
+  readonly endpoints: () => ResourceStore;
   readonly serviceCidrs?: readonly string[] | undefined;
   readonly nodePorts?: { readonly first: number; readonly last: number } | undefined;
   /** Resolves once the caches have loaded. */
@@ -65,5 +67,7 @@ export function openServiceHooks(options: ServiceRangeOptions): KindHooks {
   const range = new PortRange(nodePorts.first, nodePorts.last);
   const readBitmap = () => readPortBitmap(options.kv, options.schema, options.root + PORT_BITMAP_KEY);
   const allocator = new ServicePorts({ ports, services, range, random, clock, readBitmap });
-  return serviceHooks(addresses, allocator, options.loaded);
+  const hooks = serviceHooks(addresses, allocator, options.loaded);
+  if (options.gates.hasChange("EndpointsOutliveService")) return hooks;
+  return { ...hooks, afterRemoval: deleteEndpoints(options.endpoints) };
 }

@@ -102,6 +102,7 @@ async function attempt(
   const outcome = await writer.remove(key, current.revision, companions);
   if (!outcome.removed) return { current: outcome.current };
   context.committed?.(outcome.took);
+  if (hooks.afterRemoval) await hooks.afterRemoval(object, context);
   return { object: current.atRevision(outcome.revision), deleted: true, uid: object.metadata.uid };
 }
 

@@ -256,6 +256,7 @@ async function remove(
   const companions = await hooks.companions?.(undefined, current, context);
   const outcome = await writer.remove(key, origin.object!.revision, companions);
   if (!outcome.removed) return { written: false, current: outcome.current };
+  await hooks.afterRemoval?.(current, context);
   const object = writer.objectAt(
     key,
     outcome.revision,

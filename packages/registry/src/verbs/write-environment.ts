@@ -20,6 +20,8 @@ export interface KindHooks {
     current: KubernetesObject | undefined,
     context: WriteContext,
   ): readonly CompanionWrite[] | Promise<readonly CompanionWrite[]>;
+  /** After an object is removed from the store, before the response. It must not reject. */
+  afterRemoval?(removed: KubernetesObject, context: WriteContext): Promise<void>;
   /** Whether an update may delete a terminating object, in addition to the generic rule. */
   mayDeleteDuringUpdate?(next: KubernetesObject): boolean;
   /**
