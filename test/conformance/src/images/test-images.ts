@@ -50,7 +50,7 @@ export async function imageSources() {
   return {
     recipes: join(kubernetes, "test/images"),
     pause: await cached("pause", (output) => run(["cc", "-Os", "-static", "-o", output, source])),
-    busybox: await unpackPackages("image", ["busybox"]),
+    busybox: await unpackPackages("image", ["busybox", "bash"]),
     tools: await unpackPackages("image", TOOLS),
   };
 }
@@ -88,7 +88,11 @@ export async function testImages(directory: string, programs: Programs): Promise
   };
 
   const pause = layer((root) => copyFiles(root, { "/pause": sources.pause }));
-  const busybox = layer((root) => fillBase(root, sources.busybox));
+  const busybox = layer(async (root) => {
+    await fillBase(root, sources.busybox);
+    // The shell of Debian's BusyBox 1.35 drops environment variables with names like `data-1`.
+    await run(["ln", "-sf", "bash", join(root, "bin/sh")]);
+  });
   const tools = layer((root) => fillBase(root, sources.tools));
   const nginx = layer((root) => writeFiles(root, NGINX_FILES));
   const agnhost = layer(async (root) => {
@@ -100,7 +104,7 @@ export async function testImages(directory: string, programs: Programs): Promise
     await symlink("agnhost", join(root, "agnhost-2"));
   });
   const webServer = (name: string) => {
-    const html = layer((root) => run(["cp", "-r", join(sources.recipes, name, "html/."), root]));
+    const html = layer((root) => run(["cp", "-rT", join(sources.recipes, name, "html"), root]));
     return image({ Entrypoint: ["/agnhost"], Cmd: ["test-webserver"] }, tools, agnhost, html);
   };
   const server = (name: ProgramName, path: string) =>
