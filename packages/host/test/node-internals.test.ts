@@ -65,3 +65,18 @@ test("while large caches load, their buffers cause few full collections", (t) =>
   t.is(stderr, "");
   t.regex(stdout, /^[1-8]\n$/, "it takes about twenty without the flag");
 });
+
+test("marking in the background lowers the priority of V8's threads alone, and seeds nothing", (t) => {
+  const code = `const { getPriority } = await import("node:os");
+    const { readdirSync } = await import("node:fs");
+    const { runInNewContext } = await import("node:vm");
+    const before = getPriority();
+    tested.markInBackground();
+    const threads = process.platform === "linux" && before < 19 ? readdirSync("/proc/self/task") : undefined;
+    const hasLowered = threads?.some((thread) => getPriority(Number(thread)) > before) ?? true;
+    console.log(hasLowered && getPriority() === before, runInNewContext("Math.random()"));`;
+  const [first, second] = [1, 2].map(() => run("mark-in-background.ts", code));
+  t.is(first!.stderr, "");
+  t.regex(first!.stdout, /^true /);
+  t.not(first!.stdout, second!.stdout);
+});

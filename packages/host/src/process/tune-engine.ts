@@ -4,6 +4,7 @@
  */
 import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, getHeapStatistics, type HeapInfo, setFlagsFromString } from "node:v8";
+import { markInBackground } from "./mark-in-background.ts";
 
 /** The V8 that they were measured on; others may not know them. */
 const V8_MAJOR = "13.";
@@ -45,7 +46,9 @@ export function tuneEngineForLoading(): void {
   const observer = new PerformanceObserver(() => {
     const heap = getHeapStatistics();
     const isWanted = heap.external_memory >= LARGE_BYTES && canCountBuffers(heap);
-    if (isWanted !== isSet) setFlagsFromString(`--${isWanted ? "" : "no-"}${COUNTS_BUFFERS}`);
+    // All that loads survives, which would make V8 grow the young generation to its limit.
+    const flags = `--${isWanted ? "" : "no-"}${COUNTS_BUFFERS} --semi-space-growth-factor=1`;
+    if (isWanted !== isSet) setFlagsFromString(flags);
     isSet = isWanted;
   });
   observer.observe({ entryTypes: ["gc"] });
@@ -90,6 +93,7 @@ function steerHeap(server: Server): void {
   // A factor applies to all threads, and each reads it at the end of a full collection. So the API server's
   // is set while its own heap is being marked, and that of the store's thread at other times.
   let isMarking = false;
+  let isInBackground = false;
   const look = (): void => {
     const spaces = getHeapSpaceStatistics();
     const sizeOf = (name: string) => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
@@ -97,6 +101,10 @@ function steerHeap(server: Server): void {
     const isForStore = server === "store" ? sizeOf("old_space") <= SMALL_STORE.bytesMax : !isMarking;
     const percent = isForStore ? SMALL_STORE.growthPercent : OLD_GROWTH_PERCENT;
     const usual = `--heap-growing-percent=${percent} --no-${COUNTS_BUFFERS}`;
+    if (server === "api" && !isInBackground && sizeOf("old_space") >= 2 * LARGE_BYTES) {
+      isInBackground = true;
+      markInBackground();
+    }
     const old = (server === "api" && largeHeapFlags()) || usual;
     const wanted = `--semi-space-growth-factor=${factor} ${old}`;
     if (wanted !== inForce) setFlagsFromString(wanted);
