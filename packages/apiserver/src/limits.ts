@@ -23,6 +23,8 @@ export interface Limits {
   /** A client must have sent its headers by then. */
   readonly headersTimeoutMs: number;
   readonly handshakeTimeoutMs: number;
+  /** Connections that get a large TLS read buffer; further ones get a small one. */
+  readonly largeReadBuffersMax: number;
   /** A client that reads none of its pending output is disconnected after this. */
   readonly clientStallMs: number;
   /** Connections without a request are closed after this. */
@@ -75,6 +77,7 @@ export const DEFAULT_LIMITS: Limits = {
   goawayChance: 0,
   headersTimeoutMs: 32_000,
   handshakeTimeoutMs: 10_000,
+  largeReadBuffersMax: 500,
   clientStallMs: 120_000,
   idleTimeoutMs: 90_000,
   streamsPerConnectionMax: 100,

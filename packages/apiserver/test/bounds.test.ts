@@ -14,6 +14,8 @@ const test = testWithServer({
     requestTimeoutMs: 1_500,
     headersTimeoutMs: 3_000,
     handshakeTimeoutMs: 3_000,
+    // As in a server with thousands of connections, TLS takes over after their first bytes.
+    largeReadBuffersMax: 0,
   },
 });
 

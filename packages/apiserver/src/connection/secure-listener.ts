@@ -34,6 +34,7 @@ import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import { ReconnectBurst } from "./reconnect-burst.ts";
 import type { ServingRules } from "./serving-rules.ts";
+import { useSmallReadBuffers } from "./small-read-buffers.ts";
 import { StalledClients } from "./stalled-clients.ts";
 
 /** Called for each request of either protocol. */
@@ -104,6 +105,8 @@ export class SecureListener {
       (request, response) => serveHttp1(request, response, false),
     );
     this.#server = server;
+    const isCrowded = () => this.#sockets.size >= limits.largeReadBuffersMax;
+    useSmallReadBuffers(server, isCrowded, limits.handshakeTimeoutMs);
     keepChains(server);
     trustIntermediates(server);
     server.on("checkContinue", (request, response) => serveHttp1(request, response, true));
