@@ -10,24 +10,26 @@ import type { ResponseSink } from "@quorate/http2";
 import { DEFLATE_OPTIONS, GZIP_HEAD, gzipTail } from "./gzip-shared.ts";
 
 const deflate = promisify(zlib.deflateRaw);
+/** Setting zlib up costs more than sending this: most watch lists of a kubelet have one small object. */
+const DEFLATED_BYTES_MIN = 2048;
 const STORED_BYTES_MAX = 0xffff;
 const BLOCK_HEAD_BYTES = 5;
 /** An empty stored block. Compat: Go's reader returns no data before it has seen one. */
 const SYNC_MARKER = Buffer.from([0, 0, 0, 0xff, 0xff]);
 
-function storedBlocks(bytes: Buffer): Buffer {
-  const heads = Math.ceil(bytes.length / STORED_BYTES_MAX) * BLOCK_HEAD_BYTES;
-  const blocks = Buffer.allocUnsafe(heads + bytes.length + SYNC_MARKER.length);
-  let at = 0;
+/** The bytes as stored blocks, in parts. */
+function storedParts(bytes: Buffer): Buffer[] {
+  const parts: Buffer[] = [];
   for (let from = 0; from < bytes.length; from += STORED_BYTES_MAX) {
-    const length = Math.min(STORED_BYTES_MAX, bytes.length - from);
-    blocks[at] = 0;
-    blocks.writeUInt16LE(length, at + 1);
-    blocks.writeUInt16LE(~length & 0xffff, at + 3);
-    at += BLOCK_HEAD_BYTES + bytes.copy(blocks, at + BLOCK_HEAD_BYTES, from, from + length);
+    const block = bytes.length <= STORED_BYTES_MAX ? bytes : bytes.subarray(from, from + STORED_BYTES_MAX);
+    const head = Buffer.allocUnsafe(BLOCK_HEAD_BYTES);
+    head[0] = 0;
+    head.writeUInt16LE(block.length, 1);
+    head.writeUInt16LE(~block.length & 0xffff, 3);
+    parts.push(head, block);
   }
-  SYNC_MARKER.copy(blocks, at);
-  return blocks;
+  parts.push(SYNC_MARKER);
+  return parts;
 }
 
 /** Wraps the sink of a response. Bound: it asks its writer to wait while a write is being deflated. */
@@ -57,6 +59,10 @@ export class GzipSink implements ResponseSink {
     return this.#isEnded;
   }
 
+  get joinsWrites(): boolean {
+    return this.#sink.joinsWrites === true;
+  }
+
   get writableNeedDrain(): boolean {
     return this.#pending !== undefined || this.#sink.writableNeedDrain;
   }
@@ -68,9 +74,13 @@ export class GzipSink implements ResponseSink {
 
   /** The bytes must never change. */
   write(bytes: Buffer): boolean {
-    if (!this.#isDeflating && this.#pending === undefined) {
+    const isStored = !this.#isDeflating || bytes.length < DEFLATED_BYTES_MIN;
+    if (isStored && this.#pending === undefined) {
       this.#count(bytes);
-      return this.#sink.write(storedBlocks(bytes));
+      const parts = storedParts(bytes);
+      if (!this.#sink.joinsWrites) return this.#sink.write(Buffer.concat(parts));
+      for (const part of parts) this.#sink.write(part);
+      return !this.#sink.writableNeedDrain;
     }
     if (this.#gathered.push(bytes) === 1) this.#enqueue(() => this.#deflateGathered());
     return false;
@@ -81,7 +91,7 @@ export class GzipSink implements ResponseSink {
     const parts = this.#gathered.splice(0);
     const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
     this.#count(bytes);
-    const blocks = await deflate(bytes, DEFLATE_OPTIONS).catch(() => storedBlocks(bytes));
+    const blocks = await deflate(bytes, DEFLATE_OPTIONS).catch(() => Buffer.concat(storedParts(bytes)));
     if (!this.destroyed) this.#sink.write(blocks);
   }
 
