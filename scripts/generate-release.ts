@@ -11,7 +11,7 @@ import { findPrograms } from "../test/compat/src/start-kube-apiserver.ts";
 import { changedRules, unknownOptions } from "./generate/release/compare-sources.ts";
 import { writeSource } from "./generate/release/output.ts";
 import { readBootstrapObjects } from "./generate/release/read-bootstrap-objects.ts";
-import { ReleaseGates, writeGateTables } from "./generate/release/release-gates.ts";
+import { ReleaseGates, removedWhileOff, writeGateTables } from "./generate/release/release-gates.ts";
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -41,6 +41,7 @@ if (source.minor === defaults.minor) {
 } else {
   const { writeDifferences } = await import("./generate/release/write-differences.ts");
   todo.push(...writeDifferences(source, defaults, gatesOf(source), objects));
+  if (source.minor > defaults.minor) todo.push(...removedWhileOff(gatesOf(defaults), gatesOf(source)));
   // What lies between its neighbour and the default release has been seen to.
   const neighbour = sources.find(
     ({ minor }) => minor === source.minor + Math.sign(defaults.minor - source.minor),

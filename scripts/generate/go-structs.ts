@@ -6,6 +6,7 @@ import { join } from "node:path";
 export interface GoField {
   /** The JSON name; "" for a struct that is embedded inline. */
   readonly name: string;
+  readonly goName: string;
   /** As written: `[]*metav1.Condition`. */
   readonly goType: string;
   /** The comment lines that begin with `+`, without it. */
@@ -16,10 +17,13 @@ export interface GoField {
 export interface GoType {
   readonly tags: readonly string[];
   readonly fields: GoField[];
+  /** The values of its string constants. */
+  readonly values: string[];
 }
 
 const TAG = /^\s*\/\/\s*\+(.*?)\s*$/;
-const FIELD = /^\t(?:\w+\s+)?(\S+)\s+`.*?json:"([^",]*)/;
+const FIELD = /^\t(?:(\w+)\s+)?(\S+)\s+`.*?json:"([^",]*)/;
+const CONSTANT = /^\t\w+ +(\w+) += "(.*?)"/gm;
 
 /** The types of the package in `folder`, by name. */
 export function readGoTypes(folder: string): Map<string, GoType> {
@@ -36,12 +40,13 @@ export function readGoTypes(folder: string): Map<string, GoType> {
     if (/^\s*(\/\/|$)/.test(line)) continue;
     const [declared, field] = [/^type (\w+) /.exec(line), FIELD.exec(line)];
     if (declared) {
-      const type = { tags, fields: [] };
+      const type = { tags, fields: [], values: [] };
       types.set(declared[1]!, type);
       struct = line.endsWith("struct {") ? type : undefined;
     } else if (line === "}") struct = undefined;
-    else if (field) struct?.fields.push({ name: field[2]!, goType: field[1]!, tags });
+    else if (field) struct?.fields.push({ name: field[3]!, goName: field[1] ?? "", goType: field[2]!, tags });
     tags = [];
   }
+  for (const [, type, value] of source.matchAll(CONSTANT)) types.get(type!)?.values.push(value!);
   return types;
 }

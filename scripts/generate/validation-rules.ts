@@ -1,7 +1,8 @@
 /**
  * Translates the `+k8s:` validation tags of one field into the rules that
  * packages/schema/src/validation/declarative/struct-validator.ts reads. Alpha tags are left out, since
- * kube-apiserver never reports their errors. Any other unknown tag throws.
+ * kube-apiserver never reports their errors. Any other unknown tag becomes a rule that cannot be
+ * compiled, which the generator reports.
  */
 import type { GoField, GoType } from "./go-structs.ts";
 
@@ -11,11 +12,14 @@ const NOT_VALIDATION = /^(\w+(-lifecycle)?-gen|conversion-fn|openapi-|deprecated
 /** Tags that become a rule of the same name. */
 const PLAIN = new Set(
   `required optional forbidden immutable update maxItems maxLength maxBytes minimum maximum monotonic format
-  unionMember`.split(/\s+/),
+  maxProperties neq unionMember`.split(/\s+/),
 );
 
 /** Tags that say something about other tags. */
-const MODIFIERS = new Set(["listMapKey", "customUnique", "modeDiscriminator"]);
+const MODIFIERS = new Set(["listMapKey", "customUnique", "modeDiscriminator", "unionDiscriminator"]);
+
+/** Fields whose gate cannot be enabled: another rule rejects them, whatever they contain. */
+const ALWAYS_REJECTED = new Set(["SeccompProfile.oci"]);
 
 /** Rules that report nothing by themselves. */
 const SILENT = /(^|:)(optional|opaque|keys=.*|set)$/;
@@ -67,17 +71,22 @@ export function rulesOfField(field: GoField, place: FieldPlace): string[] {
   }
   const keys = tags.filter(({ name }) => name === "listMapKey").map(({ value }) => value);
   if (keys.length > 0) rules.push(`keys=${keys.join()}`);
+  if (ALWAYS_REJECTED.has(`${place.structName}.${field.name}`)) rules.push("opaque");
   return [...new Set([...rules, ...rulesOfType(field.goType, place.types)])];
 }
 
 function translate(tag: Tag, all: readonly Tag[], field: GoField, place: FieldPlace): string[] {
   const { name, argument, value } = tag;
-  const inner = () => translate(parseTag(value), all, field, place);
+  const inner = () => translate({ ...parseTag(value), level: tag.level }, all, field, place);
   const fallback = field.tags.find((text) => text.startsWith("default="))?.slice("default=".length);
   // An optional field with a default is required, unless the default is its zero value.
   if (name === "optional" && fallback !== undefined) {
     if (!field.goType.startsWith("*") && /^(0|""|false)$/.test(fallback)) return [];
     return ["required"];
+  }
+  const byType = place.struct.fields.find(({ tags }) => tags.includes("k8s:unionDiscriminator"));
+  if (name === "unionMember" && byType) {
+    return [`member=${byType.name},${/memberName: *"(\w+)"/.exec(argument)?.[1] ?? field.goName}`];
   }
   if (PLAIN.has(name) && argument === "") return [value === "" ? name : `${name}=${unquoted(value)}`];
   if (MODIFIERS.has(name)) return [];
@@ -89,6 +98,9 @@ function translate(tag: Tag, all: readonly Tag[], field: GoField, place: FieldPl
       const isChecked = value !== "atomic" && !all.some((other) => other.name === "customUnique");
       return [...(value === "set" ? ["set"] : []), ...(isChecked ? ["unique"] : [])];
     }
+    case "dependentRequired":
+    case "dependentForbidden":
+      return [`${name}=${unquoted(argument)}`];
     case "customValidation":
       return [`custom=${place.structName}.${field.name}`];
     case "eachVal":
@@ -109,10 +121,7 @@ function translate(tag: Tag, all: readonly Tag[], field: GoField, place: FieldPl
       if (parseTag(value).name !== "zeroOrOneOfMember") break;
       return [`zeroOrOneOfMember=${unquoted(argument).replace(": ", ",")}`];
   }
-  if (tag.level === "alpha") return [];
-  throw new Error(
-    `${place.structName}.${field.name}: unknown validation tag +k8s:${name}(${argument})=${value}`,
-  );
+  return [`unknown=${name}`];
 }
 
 /** The rules that a field gets from the tags of its named type. */

@@ -37,6 +37,11 @@ export class ReleaseSource {
     return this.#directories.get(module)!;
   }
 
+  /** Whether k8s.io/kubernetes has a staging module of this name. */
+  hasModule(module: string): boolean {
+    return readFileSync(join(this.folder, "go.mod"), "utf8").includes(`replace ${module} `);
+  }
+
   /** Runs Go in `folder` and returns its output. A failure throws with its stderr. */
   go(...args: string[]): string {
     const env = { ...process.env, GOFLAGS: `${process.env["GOFLAGS"] ?? ""} -buildvcs=false -mod=mod` };

@@ -200,6 +200,7 @@ function pluginFactories(
     MutatingAdmissionPolicy: () => policies?.mutating(),
     MutatingAdmissionWebhook: () => webhooks?.mutating(),
     ValidatingAdmissionPolicy: () => policies?.validating(),
+    AuthorizationConditionsEnforcer: () => new Idle("AuthorizationConditionsEnforcer"),
     ValidatingAdmissionWebhook: () => webhooks?.validating(),
     ResourceQuota: () => new ResourceQuota(stores, clock, configured("ResourceQuota", readLimitedResources)),
     AlwaysDeny: () => new AlwaysDeny(),

@@ -43,6 +43,8 @@ export const ADMISSION_PLUGINS = {
   MutatingAdmissionPolicy: true,
   MutatingAdmissionWebhook: true,
   ValidatingAdmissionPolicy: true,
+  // Of Kubernetes 1.38. Without effect, since no authorizer returns conditions.
+  AuthorizationConditionsEnforcer: false,
   ValidatingAdmissionWebhook: true,
   ResourceQuota: true,
   AlwaysDeny: false,

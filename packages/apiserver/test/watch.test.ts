@@ -195,7 +195,7 @@ test("a watcher that does not read costs the others nothing and misses nothing",
   other.close();
 });
 
-test("a list, a watch and a deletion of a shard have the objects whose UID hashes into it", async (t: Context) => {
+test("a list, watch or deletion of a shard has the objects whose UID hashes into it", async (t: Context) => {
   const { admin } = t.context;
   const fnv = (text: string) =>
     [...Buffer.from(text)].reduce(

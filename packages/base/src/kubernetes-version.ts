@@ -42,6 +42,11 @@ export function gitVersionOf(release: number): string {
   return RELEASES[release]!;
 }
 
+/** Whether the tables of a release come from a release candidate, so that they may still change. */
+export function isPreview(release: number): boolean {
+  return gitVersionOf(release).includes("-");
+}
+
 /** `major.minor` of the default release. */
 export const KUBERNETES_VERSION = versionText(KUBERNETES.minor);
 /** `vmajor.minor.patch` of the default release. */

@@ -42,6 +42,8 @@ export const RELEASE_CHANGES = {
   EmptyDriverNameOnce: 35,
   /** A write of a ResourceClaim's status gives its manager no fields of the metadata. */
   ClaimStatusIgnoresMetadata: 35,
+  /** A resize of a pod with pod-level resources is validated, not only rejected. */
+  PodLevelResizeValidated: 35,
   /** Tables mark the default IngressClass, and show a Node's architecture beside its kernel. */
   DetailedCells: 36,
   /** Policies and webhook configurations whose names end in `.static.k8s.io` get a warning. */
@@ -78,6 +80,14 @@ export const RELEASE_CHANGES = {
   CustomStatusIgnoresMetadata: 36,
   /** A ServiceCIDR's status is written, and tracked in managedFields, only through its subresource. */
   ServiceCIDRStatusWiped: 36,
+  /** A PodCertificateRequest can have a stub CSR instead of a public key. */
+  StubRequests: 36,
+  /** The formats of a VolumeAttachment's attacher and volume name are validated on update too. */
+  AttachmentFormatsOnUpdate: 36,
+  /** An eviction that a broken budget forbids names the budget as its cause. */
+  BudgetCauseInForbidden: 37,
+  /** The v1beta1 marker in a budget's selector is dropped by the strategy, so it counts as a change. */
+  BudgetMarkerDroppedLate: 37,
   /** A Binding's target must be a valid node name. */
   BindingTargetValidated: 37,
   /** An image volume needs a reference in pod templates too, not only in pods. */
@@ -126,6 +136,36 @@ export const RELEASE_CHANGES = {
   RequestRangeInt64: 37,
   /** Deleting a Service leaves its Endpoints to kube-controller-manager. */
   EndpointsOutliveService: 37,
+  /** Annotations that name a template of a Workload come in a pair and are immutable. */
+  WorkloadDelegation: 38,
+  /** Disruption modes must fit the scheduling policies, and a Workload has one preemption policy. */
+  DisruptionModesValidated: 38,
+  /** Pod groups get their preemption policy from admission alone, not as a default. */
+  PreemptionPolicyNotDefaulted: 38,
+  /** ClusterTrustBundles and PodCertificateRequests have a generation. */
+  CertificateGenerations: 38,
+  /** The response to a binding or an eviction has the pod's resourceVersion. */
+  ResourceVersionInSuccess: 38,
+  /** The labels and annotations of a Binding are validated. */
+  BindingMetadataValidated: 38,
+  /** A resize needs no resources in the containers' statuses, and may add or remove a volume's sizeLimit. */
+  ResizeRelaxed: 38,
+  /** Pod-level resources decide the QoS class only if they have CPU or memory. */
+  QosIgnoresHugePages: 38,
+  /** The errors of several more fields are Required or Invalid, and two paths are spelled correctly. */
+  MorePreciseErrors: 38,
+  /** Devices: names have one slash at most, also in requests; node selectors one term; versions 18 digits. */
+  DeviceNamesTightened: 38,
+  /** The unchanged devices of a ResourceSlice are not validated again. */
+  UnchangedDevicesAccepted: 38,
+  /** Claims can take ephemeral storage from a node. */
+  AllocatableEphemeralStorage: 38,
+  /** A DeviceTaintRule with an empty selector gets a warning. */
+  EmptyDeviceSelectorWarning: 38,
+  /** An invalid shardSelector gets a 400, not a 500. */
+  BadShardSelectorRejected: 38,
+  /** The storage health of a CSINode may be StorageHealthy or StorageHealthUnknown. */
+  MoreStorageHealthStatuses: 38,
 } as const;
 
 /** The name of a change. */

@@ -1,12 +1,5 @@
 /** Reads a `shardSelector`: calls of `shardRange(field, start, end)` in CEL's syntax, joined by `||`. */
-import {
-  badRequest,
-  goQuote,
-  isHashLess,
-  SHARD_KEYS,
-  type ShardRange,
-  type ShardSelector,
-} from "@quorate/object";
+import { goQuote, isHashLess, SHARD_KEYS, type ShardRange, type ShardSelector } from "@quorate/object";
 import { Issues } from "./syntax/issues.ts";
 import type { Node } from "./syntax/node.ts";
 import { parse } from "./syntax/parser.ts";
@@ -14,13 +7,23 @@ import { parse } from "./syntax/parser.ts";
 const HASH_DIGITS = 16;
 const HASH_END = "0x10000000000000000";
 
+class InvalidSelector extends Error {}
+
 function reject(why: string): never {
-  throw badRequest(`invalid shard selector: ${why}`);
+  throw new InvalidSelector(`invalid shard selector: ${why}`);
 }
 
-/** Throws a 400 that says what is wrong. */
-export function parseShardSelector(text: string): ShardSelector {
-  const source = text.trim();
+/** The selector, or a message that says what is wrong with it. */
+export function parseShardSelector(text: string): ShardSelector | string {
+  try {
+    return selectorOf(text.trim());
+  } catch (error) {
+    if (error instanceof InvalidSelector) return error.message;
+    throw error;
+  }
+}
+
+function selectorOf(source: string): ShardSelector {
   if (source === "") reject("empty shard selector is not allowed; omit the parameter for unfiltered lists");
   const issues = new Issues(source);
   const ranges = rangesOf(parse(source, issues) ?? reject(`CEL parse error: ${issues.list[0]!.message}`));

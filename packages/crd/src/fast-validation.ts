@@ -53,6 +53,7 @@ function fitsNumber(node: SchemaNode, value: number): boolean {
   if (limits === undefined) return true;
   if (limits.multipleOf !== undefined || limits.exclusiveMinimum || limits.exclusiveMaximum) return false;
   const { minimum, maximum } = limits;
+  if (maximum !== undefined && maximum >= INT64) return false;
   return isWithin(value, minimum, maximum) && isInRange(node, minimum ?? 0) && isInRange(node, maximum ?? 0);
 }
 

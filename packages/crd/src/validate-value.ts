@@ -165,6 +165,9 @@ class Validation {
    * exact, which a bigint stands for here; otherwise both are doubles.
    */
   #limit(node: SchemaNode, value: number | bigint, limit: number, what: string): number | bigint {
+    // Compat: in earlier releases such a limit overflows when it is compared with an integer.
+    const overflows = Math.abs(limit) >= 2 ** 63 && !node.gates.hasChange("NumberRangesEnforced");
+    if (overflows && isInt64(value)) return -(2n ** 63n);
     const isExact = this.#checkRange(node, limit, what) && isInt64(value) && Math.abs(limit) < 2 ** 63;
     return isExact ? BigInt(Math.trunc(limit)) : limit;
   }

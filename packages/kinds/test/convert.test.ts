@@ -27,14 +27,8 @@ for (const row of readFixture<DecodeRow>("decode")) {
 }
 
 test("a kind without conversion between two versions says so", (t) => {
-  const request: JsonObject = {
-    apiVersion: "certificates.k8s.io/v1",
-    kind: "PodCertificateRequest",
-    metadata: {},
-  };
-  const error = t.throws(() =>
-    convert(schema, request, { group: "certificates.k8s.io", version: "v1beta1" }),
-  );
+  const eviction: JsonObject = { apiVersion: "policy/v1", kind: "Eviction", metadata: {} };
+  const error = t.throws(() => convert(schema, eviction, { group: "lifecycle.k8s.io", version: "v1alpha1" }));
   t.like(error, { code: "NoConversion" });
 });
 

@@ -9,6 +9,6 @@ export {
 export { isValidClientChain } from "./client-chain.ts";
 export { nodeCertificateOf } from "./node-certificate.ts";
 export { decodePem, decodePemFile, encodePem, type PemBlock } from "./pem.ts";
-export type { PublicKey } from "./public-key.ts";
+export { type PublicKey, parsePublicKey } from "./public-key.ts";
 export { revokedSerials } from "./revocation-list.ts";
-export { verifySignature } from "./signature.ts";
+export { provesPossession, verifySignature } from "./signature.ts";

@@ -62,6 +62,11 @@ export function readPublicKey(info: DerValue): PublicKey {
   }
 }
 
+/** From the DER of a SubjectPublicKeyInfo. Throws an Error that says what is wrong. */
+export function parsePublicKey(der: Buffer): PublicKey {
+  return readPublicKey(DerValue.decode(der));
+}
+
 /** The key for `node:crypto`. Throws an Error if OpenSSL refuses it. */
 export function keyObjectOf({ der }: PublicKey): KeyObject {
   try {

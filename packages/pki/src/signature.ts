@@ -101,3 +101,18 @@ export function verifySignature({ algorithm, data, signature }: Signed, key: Pub
   if (key.type === "rsa") throw new Error("crypto/rsa: verification error");
   throw new Error(`x509: ${key.type === "ecdsa" ? "ECDSA" : "Ed25519"} verification failure`);
 }
+
+/** Whether `signature` is the key's over `data`: with SHA-256 unless it is Ed25519, and for RSA with PSS. */
+export function provesPossession(key: PublicKey, data: Buffer, signature: Buffer): boolean {
+  const algorithm: SignatureAlgorithm = {
+    keyType: key.type,
+    hash: key.type === "ed25519" ? null : "sha256",
+    ...(key.type === "rsa" && { saltBytes: constants.RSA_PSS_SALTLEN_AUTO }),
+  };
+  try {
+    verifySignature({ algorithm, data, signature }, key);
+    return true;
+  } catch {
+    return false;
+  }
+}

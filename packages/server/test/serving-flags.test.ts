@@ -96,10 +96,8 @@ test("versions are turned on and off, one word after the other", async (t) => {
   t.false(some("batch/v1/jobs") || some("apps/v1/deployments"));
   t.true(some("apps/v1/daemonsets"));
   t.false(some("storagemigration.k8s.io/v1beta1/storageversionmigrations"));
-  t.regex(
-    warnings.join(),
-    /not served, for want of a conversion: certificates\.k8s\.io\/v1beta1\/podcertificaterequests/,
-  );
+  t.true(some("certificates.k8s.io/v1beta1/podcertificaterequests"));
+  t.deepEqual(warnings, []);
   const few = await served("api/all=false", "/v1=true", "coordination.k8s.io/v1");
   t.true(few("/v1/pods") && few("coordination.k8s.io/v1/leases"));
   t.false(few("apps/v1/daemonsets"));

@@ -18,6 +18,7 @@ const NEVER_DROPPED = new Set([
   "CustomResourceDefinitionCondition.observedGeneration",
   "CustomResourceDefinitionStatus.observedGeneration",
   "DeviceRequestAllocationResult.tolerations",
+  "SeccompProfile.oci",
 ]);
 /** Claim templates in pods and StatefulSets keep their gated fields; the claims made from them lose them. */
 const NOT_ENTERED = new Set(["PersistentVolumeClaimTemplate.spec", "StatefulSetSpec.volumeClaimTemplates"]);

@@ -21,16 +21,24 @@ interface GroupVersion {
   readonly version: string;
 }
 
+/** The Go module with the types whose model names begin with `io.k8s.<name>`. */
+export function typesModule(source: ReleaseSource, name: string): string {
+  const moved = "k8s.io/apiextensions-api";
+  return name === "apiextensions-apiserver" && source.hasModule(moved) ? moved : `k8s.io/${name}`;
+}
+
 /** The Go module that has the types of an API version, and their folder in it. */
-export function typesPackage({ group, version }: GroupVersion): [module: string, folder: string] {
+export function typesPackage(source: ReleaseSource, of: GroupVersion): [module: string, folder: string] {
+  const { group, version } = of;
   const name = group === "internal.apiserver.k8s.io" ? "apiserverinternal" : group.split(".")[0] || "core";
   const module = { apiextensions: "apiextensions-apiserver", apiregistration: "kube-aggregator" }[name];
-  return module ? [`k8s.io/${module}`, `pkg/apis/${name}/${version}`] : ["k8s.io/api", `${name}/${version}`];
+  if (module === undefined) return ["k8s.io/api", `${name}/${version}`];
+  return [typesModule(source, module), `pkg/apis/${name}/${version}`];
 }
 
 /** The directory of the Go types of an API version. */
 export function typesDirectory(source: ReleaseSource, of: GroupVersion): string {
-  const [module, folder] = typesPackage(of);
+  const [module, folder] = typesPackage(source, of);
   return `${source.directory(module)}/${folder}`;
 }
 

@@ -9,6 +9,7 @@ export interface ResourceRow {
   readonly resource: string;
   readonly kind: string;
   readonly storageVersion?: string | undefined;
+  readonly subresources?: readonly { readonly name: string }[];
   readonly gate?: string;
   readonly lifecycle?: readonly number[];
 }

@@ -4,7 +4,8 @@ import type { ReleaseSource } from "../../../bench/src/targets/release-source.ts
 import type { TypeTable, ValueTable } from "../../../packages/schema/src/kind.ts";
 import { apiVersionOf } from "../../../packages/schema/src/schema-registry.ts";
 import { parseType } from "../../../packages/schema/src/type-notation.ts";
-import { type GoType, readGoTypes } from "../go-structs.ts";
+import { typesModule } from "../gates/read-resources.ts";
+import { type GoField, type GoType, readGoTypes } from "../go-structs.ts";
 import { reportsErrors, rulesOfField } from "../validation-rules.ts";
 import type { KindTables } from "./kind-tables.ts";
 
@@ -15,9 +16,12 @@ interface Field {
   readonly struct: string | undefined;
 }
 
+/** Its rules are written by hand, since custom resources have them too. */
+const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
+
 function structIn(value: ValueTable): string | undefined {
   if (value.elem) return structIn(value.elem);
-  return value.type === "struct" ? value.ref : undefined;
+  return value.type === "struct" && value.ref !== OBJECT_META ? value.ref : undefined;
 }
 
 /** The content of validation-tags.json. A struct is listed only if a rule applies in or below it. */
@@ -29,7 +33,7 @@ export function readValidationTags(source: ReleaseSource, tables: KindTables): R
     const [module, ...folders] = model.split(".").slice(2, -1);
     const key = join(module!, ...folders);
     if (!packages.has(key)) {
-      packages.set(key, readGoTypes(join(source.directory(`k8s.io/${module}`), ...folders)));
+      packages.set(key, readGoTypes(join(source.directory(typesModule(source, module!)), ...folders)));
     }
     return packages.get(key)!;
   }
@@ -39,13 +43,21 @@ export function readValidationTags(source: ReleaseSource, tables: KindTables): R
   }
 
   /** The rules of a struct's fields by JSON name, with those of the structs that it embeds. */
-  function rulesOfStruct({ name, goName, embedded }: TypeTable): [string, string[]][] {
+  function rulesOfStruct({ name, goName, embedded, byName }: TypeTable): [string, string[]][] {
     const types = packageOf(name);
     const struct = types.get(goName);
     if (struct === undefined) throw new Error(`no Go source for ${name}`);
     const place = { structName: goName, struct, types };
+    // OpenAPI, and so the kind tables, lack the values of some enums.
+    const withValues = (rule: string, field: GoField) =>
+      rule.endsWith("enum") && byName.get(field.name)?.enum === undefined
+        ? `${rule}=${types.get(/\w+$/.exec(field.goType)![0])!.values.join()}`
+        : rule;
     return [
-      ...struct.fields.map((field): [string, string[]] => [field.name, rulesOfField(field, place)]),
+      ...struct.fields.map((field): [string, string[]] => [
+        field.name,
+        rulesOfField(field, place).map((rule) => withValues(rule, field)),
+      ]),
       ...embedded.flatMap((inner) => rulesOfStruct(structOf(inner))),
     ];
   }
@@ -56,11 +68,8 @@ export function readValidationTags(source: ReleaseSource, tables: KindTables): R
     if (structs.has(model)) return;
     const type = structOf(model);
     const rulesByName = new Map(rulesOfStruct(type));
-    const fields = type.fields.map(({ name, value, enum: values }) => {
+    const fields = type.fields.map(({ name, value }) => {
       const rules = rulesByName.get(name) ?? [];
-      if (values === undefined && rules.some((rule) => rule.endsWith("enum"))) {
-        throw new Error(`${model}.${name} is an enum, but the kind tables list no values for it`);
-      }
       return { name, rules, struct: rules.includes("opaque") ? undefined : structIn(value) };
     });
     structs.set(model, fields);

@@ -46,6 +46,18 @@ function namesText(names: readonly string[] = []): string {
   return `[${names.map((name) => `"${name}"`).join(", ")}]`;
 }
 
+/** Gates that a later release removed while they were off by default, and whose behaviour it kept. */
+const MERGED = new Set(["PodGroupPreemptionPolicy"]);
+
+/** The gates that `later` has removed although they were off by default in `base`, and no rule says how. */
+export function removedWhileOff(base: ReleaseGates, later: ReleaseGates): string[] {
+  return [...base.specs].flatMap(([name, specs]) => {
+    const { default: isOn, locked } = specs.at(-1)!;
+    const isOpen = !isOn && !locked && !later.specs.has(name) && !MERGED.has(name);
+    return isOpen && base.consulted.has(name) ? `gate removed while off: ${name}` : [];
+  });
+}
+
 /** The lines of `RELEASE_GATES` for one release. */
 function differenceLines(base: ReleaseGates, own: ReleaseGates, names: readonly string[]): string[] {
   const reached = (specs: readonly GateSpec[] = []) => specs.filter(({ since }) => since <= own.minor);
@@ -53,7 +65,9 @@ function differenceLines(base: ReleaseGates, own: ReleaseGates, names: readonly 
     const inherited = reached(base.specs.get(name));
     // A gate that a later release has removed keeps its last value, since rules still ask for it.
     const removed = own.minor > base.minor ? inherited.slice(-1) : [];
-    const rows = own.specs.get(name) ?? removed.map((spec) => ({ ...spec, stage: "PreAlpha" }));
+    const rows =
+      own.specs.get(name) ??
+      removed.map((spec) => ({ ...spec, stage: "PreAlpha", default: spec.default || MERGED.has(name) }));
     const text = specsText(reached(rows));
     return text === specsText(inherited) ? [] : `      ${name}: ${text},`;
   });

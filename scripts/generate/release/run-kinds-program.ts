@@ -19,7 +19,7 @@ function schemeSource(source: ReleaseSource): string {
   const packages = [
     ...NOT_SERVED.map((folder) => `k8s.io/api/${folder}`),
     ...groups.flatMap(({ name, versions }) =>
-      versions.map(({ version }) => typesPackage({ group: name, version }).join("/")),
+      versions.map(({ version }) => typesPackage(source, { group: name, version }).join("/")),
     ),
   ];
   return [

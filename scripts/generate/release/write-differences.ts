@@ -7,7 +7,12 @@ import { builtinSchema } from "../../../packages/kinds/src/builtin-schema.ts";
 import { isConvertible } from "../../../packages/kinds/src/convert.ts";
 import { TAGGED_FIELDS } from "../../../packages/kinds/src/generated/gated-fields.ts";
 import type { KubernetesObject } from "../../../packages/object/src/index.ts";
-import { apiVersionOf, type ReleaseDifferences } from "../../../packages/schema/src/index.ts";
+import {
+  apiVersionOf,
+  type ReleaseDifferences,
+  type SchemaRegistry,
+} from "../../../packages/schema/src/index.ts";
+import { structValidator } from "../../../packages/schema/src/validation/declarative/struct-validator.ts";
 import { readGatedFields, type TaggedFields } from "../gates/read-gated-fields.ts";
 import { type GatedRole, readGatedRoles } from "../gates/read-gated-roles.ts";
 import { type KindTables, readJson, readKindTables } from "./kind-tables.ts";
@@ -48,6 +53,29 @@ function changedDescriptions(base: KindTables, own: KindTables): ReleaseDifferen
   return changed(textsOf(base), textsOf(own));
 }
 
+/** Subresources without a handler. The gates that they need cannot be enabled. */
+const NOT_SERVED = new Set(["pods/dynamic"]);
+
+/** The subresources that are served, as `<resource>/<subresource>`. */
+function subresourcesOf({ versions }: KindTables): Set<string> {
+  const names = versions
+    .flatMap(({ resources }) => resources)
+    .flatMap(({ resource, subresources = [] }) => subresources.map(({ name }) => `${resource}/${name}`));
+  return new Set(names.filter((name) => !NOT_SERVED.has(name)));
+}
+
+/** The rules that `structValidator` has no code for. */
+function unknownRules(schema: SchemaRegistry, tags: Table<string>): string[] {
+  return Object.keys(tags).flatMap((name) => {
+    try {
+      if (tags[name] !== "") structValidator(schema.resolve(name), (ref) => schema.resolve(ref));
+      return [];
+    } catch (error) {
+      return `${name}: ${(error as Error).message}`;
+    }
+  });
+}
+
 /** A resource that the default release has is stored in that release's version. */
 function changedVersions(base: KindTables, own: KindTables) {
   const rows = base.versions.flatMap(({ group, version, resources }) =>
@@ -60,6 +88,9 @@ function changedVersions(base: KindTables, own: KindTables) {
         ? (known[0].row.storageVersion ?? apiVersionOf(group, known[0].version))
         : given.storageVersion;
       const row = { ...given, storageVersion: stored === apiVersionOf(group, version) ? undefined : stored };
+      if (row.subresources) {
+        row.subresources = row.subresources.filter(({ name }) => !NOT_SERVED.has(`${row.resource}/${name}`));
+      }
       const same = known.find((one) => one.version === version)?.row;
       return isDeepStrictEqual({ storageVersion: undefined, ...same }, row) ? row.resource : row;
     });
@@ -127,10 +158,13 @@ export function writeDifferences(
   const tagged = readGatedFields(source, schema, gates);
   const gatedFields = addedGatedFields(tagged);
   writeJson("schema", `releases/1.${source.minor}.json`, { ...differences, gatedFields }, 2);
+  const known = subresourcesOf(base);
   const isNew = (group: string, kind: string) =>
     !base.versions.some((row) => row.group === group && row.resources.some((one) => one.kind === kind));
   return [
     ...newFields(base, own),
+    ...unknownRules(schema, differences.validationTags),
+    ...[...subresourcesOf(own)].flatMap((name) => (known.has(name) ? [] : `new subresource: ${name}`)),
     ...Object.entries(gatedFields).flatMap(([scope, byGate]) =>
       Object.entries(byGate).map(
         ([gate, paths]) => `fields of ${scope} that ${gate} drops: ${paths.join(", ")}`,

@@ -17,6 +17,7 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   type ShardSelector,
+  unclassified,
 } from "@quorate/object";
 import type { ListOptions, ObjectStores, ReadPoint, WatchOptions } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
@@ -153,7 +154,11 @@ export function readShardSelector(
 ): Promise<ShardSelector> | undefined {
   const text = gates.isEnabled("ShardedListAndWatch") ? query.text1("shardSelector") : "";
   if (text === "") return undefined;
-  return import("@quorate/cel/parse-shard-selector").then((parser) => parser.parseShardSelector(text));
+  return import("@quorate/cel/parse-shard-selector").then(({ parseShardSelector }) => {
+    const parsed = parseShardSelector(text);
+    if (typeof parsed !== "string") return parsed;
+    throw gates.hasChange("BadShardSelectorRejected") ? badRequest(parsed) : unclassified(parsed);
+  });
 }
 
 type RevisionFinder = Pick<ObjectStores, "findRevisionAt">;

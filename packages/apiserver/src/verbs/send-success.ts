@@ -6,12 +6,13 @@ import type { MediaType } from "../response/media-type.ts";
 /** The kind of a Status. */
 export const STATUS_KIND: GroupVersionKind = { group: "", version: "v1", kind: "Status" };
 
-/** 201, as kube-apiserver responds to a create of a subresource. */
-export function sendSuccess(request: ResourceRequest, media: MediaType): void {
+/** 201, as kube-apiserver responds to a create of a subresource of the object at `revision`. */
+export function sendSuccess(request: ResourceRequest, media: MediaType, revision: number): void {
+  const hasVersion = request.api.schema.gates.hasChange("ResourceVersionInSuccess");
   const body: JsonObject = {
     kind: "Status",
     apiVersion: "v1",
-    metadata: {},
+    metadata: hasVersion ? { resourceVersion: String(revision) } : {},
     status: "Success",
     code: 201,
   };

@@ -6,4 +6,5 @@ export const RELEASES: Readonly<Record<number, string>> = {
   35: "v1.35.12",
   36: "v1.36.8",
   37: "v1.37.2",
+  38: "v1.38.0-rc.0",
 };

@@ -7,7 +7,7 @@ import { CONVERSIONS } from "./conversions.ts";
 import { declare, type Overload } from "./declaration.ts";
 import { LISTS, LISTS_OF_1_34, LISTS_OF_1_37, OPTIONALS } from "./lists.ts";
 import { NAMED_FORMATS } from "./named-formats.ts";
-import { NETWORK, NETWORK_TYPES } from "./network.ts";
+import { NETWORK, NETWORK_OF_1_38, NETWORK_TYPES } from "./network.ts";
 import { OPERATORS } from "./operators.ts";
 import { format } from "./printf.ts";
 import { QUANTITIES } from "./quantities.ts";
@@ -49,6 +49,7 @@ const ADDED: readonly (readonly [since: number, functions: readonly Overload[]])
   [33, VERSIONS],
   [34, LISTS_OF_1_34],
   [37, LISTS_OF_1_37],
+  [38, NETWORK_OF_1_38],
 ];
 const byMinor = new Map<number, ReadonlyMap<string, readonly Overload[]>>();
 

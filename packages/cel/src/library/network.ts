@@ -181,3 +181,12 @@ export const NETWORK = declare(
   },
   { IP: IP_TYPE, CIDR: CIDR_TYPE },
 );
+
+/** The function that Kubernetes 1.38 added. */
+export const NETWORK_OF_1_38 = declare(
+  {
+    "cidr_is_mask: (CIDR).isMask() -> bool": (network: Cidr) =>
+      `${maskedBytes(network)}` === `${network.bytes}`,
+  },
+  { CIDR: CIDR_TYPE },
+);

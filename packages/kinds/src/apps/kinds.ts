@@ -9,6 +9,7 @@ import type {
 import { type ApiGroup, defineKind } from "../api-group.ts";
 import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { REPLICA_COLUMNS, WORKLOAD_COLUMNS } from "../generic/workload/columns.ts";
+import { withDelegationKept } from "../generic/workload/delegation.ts";
 import { validateReplicaSetStatus } from "../generic/workload/status.ts";
 import { workloadWarnings } from "../generic/workload/warnings.ts";
 import {
@@ -48,7 +49,7 @@ export const appsGroup: ApiGroup = {
     Deployment: defineKind<Deployment>({
       ...deploymentStrategy,
       ...onCreateAndUpdate(validateDeployment),
-      validateStatus: validateDeploymentStatus,
+      validateStatus: withDelegationKept<Deployment>(validateDeploymentStatus),
       warnings: workloadWarnings,
       columns: `Name/name Ready Up-to-date Available Age ${WORKLOAD_COLUMNS}`,
       cells: deploymentCells,
@@ -56,7 +57,7 @@ export const appsGroup: ApiGroup = {
     ReplicaSet: defineKind<ReplicaSet>({
       generationOf: ["spec"],
       ...onCreateAndUpdate(validateReplicaSet),
-      validateStatus: validateReplicaSetStatus,
+      validateStatus: withDelegationKept<ReplicaSet>(validateReplicaSetStatus),
       warnings: workloadWarnings,
       columns: REPLICA_COLUMNS,
       cells: replicaSetCells,

@@ -3,6 +3,7 @@ import type { CronJob, Job } from "@quorate/schema/api/batch/v1";
 import { type ApiGroup, defineKind } from "../api-group.ts";
 import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { WORKLOAD_COLUMNS } from "../generic/workload/columns.ts";
+import { JOB_DELEGATION, withDelegationKept } from "../generic/workload/delegation.ts";
 import { cronJobCells, jobCells } from "./columns.ts";
 import { batchDefaults } from "./defaults.ts";
 import { jobStrategy, storeEmptyAsNull } from "./strategy.ts";
@@ -27,7 +28,7 @@ export const batchGroup: ApiGroup = {
     Job: defineKind<Job>({
       ...jobStrategy,
       ...onCreateAndUpdate(validateJob),
-      validateStatus: validateJobStatus,
+      validateStatus: withDelegationKept(validateJobStatus, JOB_DELEGATION),
       warnings: jobWarnings,
       columns: `Name/name Status Completions Duration Age ${WORKLOAD_COLUMNS}`,
       cells: jobCells,

@@ -8,6 +8,7 @@ import type {
 import { type ApiGroup, defineKind } from "../api-group.ts";
 import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { certificateRequestCells, clusterTrustBundleCells, podCertificateRequestCells } from "./columns.ts";
+import { certificatesConversions } from "./conversion.ts";
 import { certificateStrategy } from "./strategy.ts";
 import {
   validatePodCertificateRequest,
@@ -32,6 +33,8 @@ export const certificatesGroup: ApiGroup = {
       cells: certificateRequestCells,
     }),
     ClusterTrustBundle: defineKind<ClusterTrustBundle>({
+      generationOf: ["spec"],
+      generationSince: "CertificateGenerations",
       checkNameOf: trustBundleName,
       checksNameOnUpdate: true,
       ...onCreateAndUpdate(validateTrustBundle),
@@ -39,13 +42,16 @@ export const certificatesGroup: ApiGroup = {
       cells: clusterTrustBundleCells,
     }),
     PodCertificateRequest: defineKind<PodCertificateRequest>({
+      generationOf: [],
+      generationSince: "CertificateGenerations",
       statusResetsMetadata: true,
       validate: validatePodCertificateRequest,
       validateUpdate: validatePodCertificateRequestUpdate,
-      validateStatus: (next, current, { now }) =>
-        validatePodCertificateStatus(next, current, Date.parse(now)),
+      validateStatus: (next, current, { now, gates }) =>
+        validatePodCertificateStatus(next, current, Date.parse(now), gates),
       columns: "Name/name PodName ServiceAccountName NodeName SignerName State UnverifiedUserAnnotations",
       cells: podCertificateRequestCells,
     }),
   },
+  conversions: certificatesConversions,
 };

@@ -85,6 +85,15 @@ function mountsOf(status: PodStatus | undefined) {
     .flatMap(({ volumeMounts }) => volumeMounts ?? []);
 }
 
+type VolumeStatuses = PodStatus & { volumeStatuses?: { hostPhase?: string; healthStatus?: object }[] };
+
+function dropHostPhases({ status }: { status: VolumeStatuses }, current?: { status: VolumeStatuses }): void {
+  if (!status.volumeStatuses || current?.status.volumeStatuses?.some((one) => one.hostPhase)) return;
+  status.volumeStatuses = status.volumeStatuses.filter((one) => one.healthStatus || !one.hostPhase);
+  for (const one of status.volumeStatuses) delete one.hostPhase;
+  if (status.volumeStatuses.length === 0) delete status.volumeStatuses;
+}
+
 function dropTerminatingReplicas<T extends Deployment | ReplicaSet>(next: T, current: T | undefined): void {
   if (current?.status?.terminatingReplicas === undefined) delete next.status?.terminatingReplicas;
 }
@@ -135,6 +144,10 @@ export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = looku
       ContainerRestartRules: dropRestartRules,
       ImageVolume: dropImageVolumes,
       ProcMountType: resetProcMounts,
+      // Validation rejects the other values: a pod that asks for isolation must not run without it.
+      NetworkIsolatedPods(next: PodSpec & { podNetwork?: string }, current) {
+        if (next.podNetwork === "Default" && !(current && "podNetwork" in current)) delete next.podNetwork;
+      },
       UserNamespacesSupport(next, current) {
         if (current?.hostUsers === undefined) delete next.hostUsers;
       },
@@ -151,6 +164,8 @@ export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = looku
     status: {
       // Its tag is wrong in the releases that have this gate: it drops nothing.
       InPlacePodVerticalScalingAllocatedStatus() {},
+      // `volumeStatuses` has the tags of two gates, and stays while either is enabled.
+      DynamicNodeLocalEphemeralVolumes: dropHostPhases,
       PodObservedGenerationTracking({ status }, current) {
         const holders = (of: PodStatus | undefined) => (of ? [of, ...(of.conditions ?? [])] : []);
         if (holders(current?.status).some((one) => one.observedGeneration)) return;

@@ -19,7 +19,8 @@ export const disruptionBudgetStrategy: KindRules<PodDisruptionBudget> = {
   generationOf: ["spec"],
   checkName: pathSegmentName,
   prepareCreate: dropV1beta1Label,
-  prepareUpdate(next, current) {
+  prepareUpdate(next, current, { gates }) {
+    if (!gates.hasChange("BudgetMarkerDroppedLate")) dropV1beta1Label(next);
     if (semanticEqual(next.spec.selector, current.spec.selector)) return;
     next.metadata.generation = (current.metadata.generation ?? 0) + 1;
     dropV1beta1Label(next);

@@ -14,7 +14,12 @@ import { longName } from "../generic/long-name.ts";
 import { deviceTaintRuleCells, poolRequestCells, resourceClaimCells, resourceSliceCells } from "./columns.ts";
 import { resourceConversions } from "./conversion.ts";
 import { resourceDefaults } from "./defaults.ts";
-import { dropDeallocatedDevices, prepareTaintRuleUpdate, sliceWarnings } from "./strategy.ts";
+import {
+  dropDeallocatedDevices,
+  prepareTaintRuleUpdate,
+  sliceWarnings,
+  taintRuleWarnings,
+} from "./strategy.ts";
 import {
   validateClaim,
   validateClaimUpdate,
@@ -50,6 +55,7 @@ export const resourceGroup: ApiGroup = {
       validate: (rule, context) => validateTaintRule(rule, undefined, context),
       validateUpdate: validateTaintRule,
       validateStatus: validateTaintRuleStatus,
+      warnings: taintRuleWarnings,
       columns: "Name/name Key Value Effect TimeAdded Age",
       cells: deviceTaintRuleCells,
     }),

@@ -41,3 +41,17 @@ export function sliceWarnings(
   if (driver === driver.toLowerCase() || !gates.hasChange("DriverCaseWarning")) return [];
   return [`spec.driver: driver names should be lowercase; ${goQuote(driver)} contains uppercase characters`];
 }
+
+/** Warns of a selector that is empty, and so matches every device. */
+export function taintRuleWarnings(
+  { spec: { deviceSelector } }: DeviceTaintRule,
+  _current: unknown,
+  { gates }: StrategyContext,
+): string[] {
+  if (!deviceSelector || Object.keys(deviceSelector).length > 0) return [];
+  if (!gates.hasChange("EmptyDeviceSelectorWarning")) return [];
+  return [
+    "spec.deviceSelector: an empty selector matches every device from every driver in the cluster; " +
+      "set `all: true` to make this explicit and silence this warning",
+  ];
+}

@@ -2,6 +2,7 @@
 import { type Defaulter, type Defaulters, fillNil } from "@quorate/schema";
 
 const podGroup: Defaulter<{ spec: { preemptionPolicy?: string } }> = ({ spec }, { gates }) => {
+  if (gates.hasChange("PreemptionPolicyNotDefaulted")) return;
   if (gates.isEnabled("PodGroupPreemptionPolicy")) fillNil(spec, "preemptionPolicy", "PreemptLowerPriority");
 };
 

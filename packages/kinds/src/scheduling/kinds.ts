@@ -4,10 +4,12 @@ import type { CompositePodGroup } from "@quorate/schema/api/scheduling/v1alpha3"
 import type { PodGroup, Workload } from "@quorate/schema/api/scheduling/v1beta1";
 import { type ApiGroup, defineKind } from "../api-group.ts";
 import { nameAndAgeCells } from "../generic/columns.ts";
+import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { validateStatusConditions } from "../generic/status-conditions.ts";
 import { compositePodGroupCells, podGroupCells, priorityClassCells } from "./columns.ts";
 import { schedulingDefaults } from "./defaults.ts";
 import {
+  validateCompositePodGroup,
   validatePodGroup,
   validatePodGroupStatus,
   validatePriorityClass,
@@ -21,6 +23,8 @@ export const schedulingGroup: ApiGroup = {
   kinds: {
     CompositePodGroup: defineKind<CompositePodGroup>({
       statusResetsMetadata: true,
+      validate: validateCompositePodGroup,
+      validateUpdate: () => [],
       validateStatus: validateStatusConditions,
       columns: "Name/name Policy Workload Age",
       cells: compositePodGroupCells,
@@ -41,7 +45,7 @@ export const schedulingGroup: ApiGroup = {
       cells: priorityClassCells,
     }),
     Workload: defineKind<Workload>({
-      validate: validateWorkload,
+      ...onCreateAndUpdate(validateWorkload),
       columns: "Name/name Age",
       cells: nameAndAgeCells,
     }),

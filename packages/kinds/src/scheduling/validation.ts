@@ -9,7 +9,7 @@ import type {
   Workload,
   WorkloadSpec,
 } from "@quorate/schema/api/scheduling/v1beta1";
-import { type StatusValidator, validateConditions } from "../generic/validation.ts";
+import { type Gated, type StatusValidator, validateConditions } from "../generic/validation.ts";
 
 const PRIORITY_MAX = 1_000_000_000;
 const SYSTEM_CLASSES: Readonly<Record<string, number>> = lookupTable({
@@ -48,25 +48,73 @@ function systemClassMismatch({
 }
 
 /** The value and the preemption policy are immutable. */
-export function validatePriorityClassUpdate(next: PriorityClass, current: PriorityClass): FieldError[] {
+export function validatePriorityClassUpdate(
+  next: PriorityClass,
+  current: PriorityClass,
+  { gates }: Gated,
+): FieldError[] {
   const errors = new FieldErrors();
-  if (next.value !== current.value) errors.forbidden("value", "may not be changed in an update.");
+  if (gates.hasChange("MorePreciseErrors")) errors.immutable(next.value, current.value, "value");
+  else if (next.value !== current.value) errors.forbidden("value", "may not be changed in an update.");
   errors.immutable(next.preemptionPolicy, current.preemptionPolicy, "preemptionPolicy");
   return errors.list;
 }
 
 /** A new pod group with a parent belongs to a workload. */
-export function validatePodGroup({ spec }: PodGroup): FieldError[] {
+export function validatePodGroup({ spec }: PodGroup, context: Gated): FieldError[] {
   const errors = new FieldErrors();
+  errors.addAll(validateCompositePodGroup({ spec }, context));
   if (spec.parentCompositePodGroupName !== undefined && !spec.workloadRef) {
     errors.required("spec.workloadRef", "must be set when parentCompositePodGroupName is set");
   }
   return errors.list;
 }
 
+/** A pod group, a composite one, or a template of either. */
+interface Scheduled {
+  readonly schedulingPolicy: { readonly gang?: object };
+  readonly disruptionMode?: { readonly all?: object } | null;
+}
+
+/** Only a gang can be disrupted as a whole. */
+export function validateCompositePodGroup({ spec }: { spec: Scheduled }, { gates }: Gated): FieldError[] {
+  return gates.hasChange("DisruptionModesValidated") ? disruptionErrors(spec, "spec") : [];
+}
+
+function disruptionErrors({ schedulingPolicy, disruptionMode }: Scheduled, field: string): FieldError[] {
+  if (schedulingPolicy.gang || !disruptionMode?.all) return [];
+  const detail = 'cannot have "all" disruption mode when scheduling policy is other than "gang"';
+  return [{ type: "Invalid", field: `${field}.disruptionMode`, detail }];
+}
+
+/** The children of a gang are gangs, and those of a template that is disrupted as a whole are too. */
+function validateChildModes(
+  parent: Parent & Partial<Scheduled>,
+  field: string,
+  isNew: boolean,
+  errors: FieldErrors,
+): void {
+  const reject = (at: string, what: string) => {
+    const detail = `must have ${what} when parent compositePodGroupTemplate has ${what}`;
+    errors.addAll([{ type: "Invalid", field: at, detail }]);
+  };
+  for (const key of ["compositePodGroupTemplates", "podGroupTemplates"] as const) {
+    parent[key]?.forEach((child, index) => {
+      const at = `${field}.${key}[${index}]`;
+      if (parent.schedulingPolicy?.gang && !child.schedulingPolicy.gang) {
+        reject(`${at}.schedulingPolicy`, '"gang" scheduling policy');
+      }
+      if (parent.disruptionMode?.all && !child.disruptionMode?.all) {
+        reject(`${at}.disruptionMode`, '"all" disruption mode');
+      }
+      if (isNew) errors.addAll(disruptionErrors(child, at));
+    });
+  }
+}
+
 /** Validates the conditions, and that each claim status belongs to a claim of the spec. */
-export const validatePodGroupStatus: StatusValidator<PodGroup> = ({ spec, status }) => {
-  const errors = new FieldErrors();
+export const validatePodGroupStatus: StatusValidator<PodGroup> = ({ spec, status }, _current, { gates }) => {
+  const errors = new FieldErrors(gates);
   validateConditions(status, "status", errors);
   const claims = new Set(spec.resourceClaims?.map(({ name }) => name));
   status.resourceClaimStatuses?.forEach(({ name }, index) => {
@@ -99,7 +147,11 @@ function isDeeperThan(template: CompositePodGroupTemplate, levels: number): bool
 }
 
 /** The tree of templates: unique names, a limited depth, one priority, and no composite without children. */
-export function validateWorkload({ spec }: Workload): FieldError[] {
+export function validateWorkload(
+  { spec }: Workload,
+  current: Workload | undefined,
+  { gates }: Gated,
+): FieldError[] {
   const errors = new FieldErrors();
   const names = new Set<string>();
   // Duplicates within one list are reported by its tags.
@@ -118,7 +170,12 @@ export function validateWorkload({ spec }: Workload): FieldError[] {
     const detail = `maximum template hierarchy depth is ${TEMPLATE_DEPTH_MAX}`;
     errors.invalid(`spec.compositePodGroupTemplates[${index}]`, template.compositePodGroupTemplates, detail);
   });
-  validatePriorities(spec, errors);
+  const checksModes = gates.hasChange("DisruptionModesValidated");
+  validatePriorities(spec, checksModes && !current, errors);
+  if (checksModes) {
+    validateChildModes(spec, "spec", !current, errors);
+    eachComposite(spec, "spec", (template, at) => validateChildModes(template, at, !current, errors));
+  }
   eachComposite(spec, "spec", ({ name, podGroupTemplates, compositePodGroupTemplates }, at) => {
     if (podGroupTemplates || compositePodGroupTemplates) return;
     errors.invalid(at, name, "must have at least one child PodGroupTemplate or CompositePodGroupTemplate");
@@ -126,10 +183,12 @@ export function validateWorkload({ spec }: Workload): FieldError[] {
   return errors.list;
 }
 
-function validatePriorities(spec: WorkloadSpec, errors: FieldErrors): void {
+function validatePriorities(spec: WorkloadSpec, withPreemption: boolean, errors: FieldErrors): void {
   const priorities = new Set<string>();
-  const add = ({ priority, priorityClassName = "" }: { priority?: number; priorityClassName?: string }) =>
-    priorities.add(`${priority} ${priorityClassName}`);
+  const add = (one: Pick<CompositePodGroupTemplate, "priority" | "priorityClassName" | "preemptionPolicy">) =>
+    priorities.add(
+      `${one.priority} ${one.priorityClassName ?? ""} ${withPreemption && one.preemptionPolicy}`,
+    );
   spec.podGroupTemplates?.forEach(add);
   if (priorities.size > 1) {
     errors.invalid("spec", null, "detected multiple priority configurations");

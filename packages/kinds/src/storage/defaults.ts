@@ -16,7 +16,7 @@ function csiDriver(driver: CSIDriver, { gates }: DefaultsContext): void {
   fillNil(spec, "fsGroupPolicy", "ReadWriteOnceWithFSType");
   if (!spec.volumeLifecycleModes?.length) spec.volumeLifecycleModes = ["Persistent"];
   fillNil(spec, "requiresRepublish", false);
-  fillNil(spec, "seLinuxMount", false);
+  if (gates.isEnabled("SELinuxMountReadWriteOncePod")) fillNil(spec, "seLinuxMount", false);
   if (gates.isEnabled("VolumeLimitScaling")) fillNil(spec, "preventPodSchedulingIfMissing", false);
 }
 

@@ -20,6 +20,8 @@ export interface KindRules<T = KubernetesObject> {
   readonly checksNameOnUpdateBefore?: ReleaseChange;
   /** Top-level fields whose change increments metadata.generation, `*` for all; absent: no generation. */
   readonly generationOf?: readonly string[];
+  /** Releases without this change ignore `generationOf`. */
+  readonly generationSince?: ReleaseChange;
   /** The client's status is kept on create (nodes). */
   readonly keepsStatus?: boolean;
   /** In releases without this change, a create or update of the object writes its status too. */

@@ -82,11 +82,16 @@ export class RuleStrategy implements KindStrategy {
   }
 
   prepareForCreate(object: KubernetesObject, context: StrategyContext): void {
-    const { generationOf, keepsStatus, prepareCreate } = this.#rules;
+    const { keepsStatus, prepareCreate } = this.#rules;
     if (this.#guardsStatus(context) && !keepsStatus) this.#resetStatus(object);
-    if (generationOf) object.metadata.generation = 1;
+    if (this.#generationOf(context)) object.metadata.generation = 1;
     this.#rules.dropDisabledFields?.(object, undefined, context);
     prepareCreate?.(object, context);
+  }
+
+  #generationOf({ gates }: StrategyContext): KindRules["generationOf"] {
+    const { generationOf, generationSince: change } = this.#rules;
+    return change === undefined || gates.hasChange(change) ? generationOf : undefined;
   }
 
   #guardsStatus({ gates }: StrategyContext): boolean {
@@ -115,7 +120,8 @@ export class RuleStrategy implements KindStrategy {
   }
 
   #prepareMain(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
-    const { generationOf, prepareUpdate } = this.#rules;
+    const { prepareUpdate } = this.#rules;
+    const generationOf = this.#generationOf(context);
     if (this.#guardsStatus(context)) setOrDelete(next, "status", current.status);
     prepareUpdate?.(next, current, context);
     if (generationOf && generationOf.length > 0 && changed(next, current, generationOf)) {

@@ -46,6 +46,7 @@ const IGNORED: Readonly<Record<string, string>> = lookupTable({
   "storage-media-type": "objects are stored as JSON",
   vmodule: "verbosity is global",
   "watch-cache": "reads always come from the cache",
+  "watch-cache-max-events": "the cache is bounded by bytes",
   "watch-cache-sizes": "the cache is bounded by bytes",
 });
 
@@ -58,6 +59,9 @@ interface RestrictedFlag {
 }
 
 const RESTRICTED: Readonly<Record<string, RestrictedFlag>> = lookupTable({
+  "disable-pod-subresources": { accepted: /^$/, why: "all are served; deny them by RBAC instead" },
+  "enable-endpoint-load-metrics": { accepted: /^false$/, why: "responses report no load; leave it out" },
+  "storage-compression-config": { accepted: /^$/, why: "objects are stored uncompressed; leave it out" },
   // Compat: kube-apiserver has dropped it; older k3s and k0s still write it.
   "insecure-port": { accepted: /^0$/, why: "there is no port without TLS; leave it out" },
 });

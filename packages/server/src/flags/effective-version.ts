@@ -4,6 +4,7 @@ import {
   type EffectiveVersion,
   EMULATED_RELEASES_MAX,
   effectiveVersion,
+  isPreview,
   KUBERNETES,
   RELEASE_MINORS,
   versionText,
@@ -23,7 +24,9 @@ export interface VersionFlags {
 export function readRelease(text: string, option = "--kubernetes-version"): number {
   const minor = Number(/^v?1\.(\d+)(?:\.(?:x|\d+))?$/.exec(String(text).trim())?.[1]);
   if (RELEASE_MINORS.includes(minor)) return minor;
-  const known = RELEASE_MINORS.map(versionText).join(", ");
+  const known = RELEASE_MINORS.map((one) => versionText(one) + (isPreview(one) ? " (preview)" : "")).join(
+    ", ",
+  );
   throw new CodedError(
     "BAD_FLAGS",
     `${option} ${JSON.stringify(text)} is not supported: use one of ${known}`,

@@ -1,5 +1,6 @@
 /** Reads the flags that choose which API is served; their parsers are loaded only where they are given. */
 import type { FeatureGateSettings } from "@quorate/base/feature-gates";
+import { gitVersionOf, isPreview, versionText } from "@quorate/base/kubernetes-version";
 import type { ServedApi } from "../member/served-schema.ts";
 import { readEffectiveVersion, type VersionFlags } from "./effective-version.ts";
 
@@ -13,6 +14,10 @@ export interface ServedApiFlags extends VersionFlags, Omit<ServedApi, "featureGa
 export async function readServedApi(flags: ServedApiFlags, warn: (text: string) => void): Promise<ServedApi> {
   const hasVersion = flags.kubernetesVersion || flags.emulatedVersion || flags.minCompatibilityVersion;
   const version = hasVersion ? readEffectiveVersion(flags) : undefined;
+  if (version && isPreview(version.release)) {
+    const [name, source] = [versionText(version.release), gitVersionOf(version.release)];
+    warn(`Kubernetes ${name} is a preview of ${source}: its API may change, so keep no data that you need`);
+  }
   const featureGates: FeatureGateSettings | undefined = flags.featureGates?.length
     ? (await import("./feature-gates.ts")).readFeatureGates(flags.featureGates, warn, version)
     : version && { version };

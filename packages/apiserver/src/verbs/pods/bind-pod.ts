@@ -21,6 +21,7 @@ import {
   textOf,
   unclassified,
 } from "@quorate/object";
+import { FieldErrors, validateAnnotations } from "@quorate/schema";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { PLAIN_OFFER } from "../../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "../admit.ts";
@@ -45,10 +46,10 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
   if (name !== binding.metadata.name) {
     throw badRequest("name in URL does not match name in Binding object");
   }
-  requireTarget(binding, api.schema.gates.hasChange("BindingTargetValidated"));
+  requireValid(binding, api.schema.gates);
   await api.admission.validate(admissionRequest(request, write, binding, undefined));
   const context = request.writeContext("binding", options.dryRun);
-  await api.stores
+  const { object } = await api.stores
     .store("", "pods")
     .update(
       request.namespace,
@@ -57,11 +58,11 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
       context,
       { isSparse: true },
     );
-  sendSuccess(request, media);
+  sendSuccess(request, media, object.revision);
 }
 
-/** Compat: kube-apiserver reports an invalid target as an unclassified 500. */
-function requireTarget(binding: KubernetesObject, checksName: boolean): void {
+/** Compat: kube-apiserver reports an invalid Binding as an unclassified 500. */
+function requireValid(binding: KubernetesObject, gates: FeatureGates): void {
   const target = objectIn(binding, "target");
   const kind = stringIn(target, "kind");
   const errors: FieldError[] = [];
@@ -69,8 +70,14 @@ function requireTarget(binding: KubernetesObject, checksName: boolean): void {
   const isNode = kind === "" || kind === "Node";
   if (!isNode) errors.push(notSupported("target.kind", kind, ["Node", "<empty>"]));
   if (name === "") errors.push(required("target.name", ""));
-  else if (isNode && checksName)
+  else if (isNode && gates.hasChange("BindingTargetValidated"))
     errors.push(...checkDns1123Subdomain(name).map((why) => invalid("target.name", name, why)));
+  if (gates.hasChange("BindingMetadataValidated")) {
+    validateAnnotations(binding.metadata.annotations, "metadata.annotations", errors);
+    const ofLabels = new FieldErrors(gates);
+    ofLabels.labels(binding.metadata.labels ?? {}, "metadata.labels");
+    errors.push(...ofLabels.list);
+  }
   if (errors.length === 0) return;
   const texts = errors.map(textOf);
   throw unclassified(texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);

@@ -53,7 +53,7 @@ export async function takeFromBudget(
   const { api } = request;
   const change = (current: KubernetesObject | undefined): KubernetesObject => {
     const budget = current!;
-    requireAllowance(budget);
+    requireAllowance(budget, api.schema.gates.hasChange("BudgetCauseInForbidden"));
     budget.status ??= {};
     const { status } = budget;
     const left = numberIn(status, "disruptionsAllowed") - 1;
@@ -87,14 +87,14 @@ function markUsedUp(status: JsonObject, now: string): void {
   ];
 }
 
-function requireAllowance({ metadata, status }: KubernetesObject): void {
+function requireAllowance({ metadata, status }: KubernetesObject, hasCause: boolean): void {
   const name = metadata.name ?? "";
   if (numberIn(status, "observedGeneration") < (metadata.generation ?? 0)) throw budgetBusy(name);
   const allowed = numberIn(status, "disruptionsAllowed");
-  if (allowed < 0) throw forbidden(name, "pdb disruptions allowed is negative");
+  if (allowed < 0) throw forbidden(name, hasCause, "pdb disruptions allowed is negative");
   if (Object.keys(objectIn(status, "disruptedPods")).length > DISRUPTED_PODS_MAX) {
     const why = "DisruptedPods map too big - too many evictions not confirmed by PDB controller";
-    throw forbidden(name, why, "too many pending evictions not confirmed by PDB controller");
+    throw forbidden(name, hasCause, why, "too many pending evictions not confirmed by PDB controller");
   }
   if (allowed > 0) return;
   throw budgetViolation(noneAllowed(name, status), 0);
@@ -116,10 +116,10 @@ function noneAllowed(name: string, status: JsonObject | undefined): string {
   return message === "" ? head : `${head} (${reason}): ${message}`;
 }
 
-function forbidden(name: string, why: string, cause = why): Error {
+function forbidden(name: string, hasCause: boolean, why: string, cause = why): Error {
   const error = forbiddenAccess({ group: "policy", resource: "poddisruptionbudget" }, name, why);
   const message = `The disruption budget ${name} does not allow evicting pods currently: ${cause}`;
-  error.status.details!.causes = [{ reason: "DisruptionBudget", message }];
+  if (hasCause) error.status.details!.causes = [{ reason: "DisruptionBudget", message }];
   return error;
 }
 

@@ -62,8 +62,8 @@ export async function evictPod(request: ResourceRequest): Promise<void> {
   await api.admission.validate(admissionRequest(request, write, eviction, undefined));
   exchange.timing.enter(STAGE.store);
   const pods = api.stores.store("", "pods");
-  await evict({ request, pods, options: given.options, dryRun: dryRun || given.dryRun });
-  sendSuccess(request, media);
+  const revision = await evict({ request, pods, options: given.options, dryRun: dryRun || given.dryRun });
+  sendSuccess(request, media, revision);
 }
 
 function deleteOptionsOf(eviction: KubernetesObject, name: string): ReturnType<typeof deleteOptionsFromBody> {
@@ -76,7 +76,7 @@ function deleteOptionsOf(eviction: KubernetesObject, name: string): ReturnType<t
   return deleteOptionsFromBody(given);
 }
 
-async function evict(eviction: Eviction, tries = 1): Promise<void> {
+async function evict(eviction: Eviction, tries = 1): Promise<number> {
   const { request, pods } = eviction;
   const pod = (await pods.get(request.namespace, request.name)).decode();
   if (isBeyondBudgets(pod)) {
@@ -105,9 +105,9 @@ async function removeUnhealthy(
   eviction: Eviction,
   budget: KubernetesObject,
   pod: KubernetesObject,
-): Promise<void> {
+): Promise<number> {
   try {
-    await remove(eviction, pod.metadata.resourceVersion);
+    return await remove(eviction, pod.metadata.resourceVersion);
   } catch (error) {
     if (!isOvertaken(eviction, error)) throw error;
     throw budgetBusy(budget.metadata.name ?? "");
@@ -119,8 +119,8 @@ function isOvertaken({ options }: Eviction, error: unknown): boolean {
   return error instanceof StatusError && error.status.code === 409 && !options.preconditions?.resourceVersion;
 }
 
-/** Sets the DisruptionTarget condition, then deletes. */
-async function remove(eviction: Eviction, resourceVersion: string | undefined): Promise<void> {
+/** Sets the DisruptionTarget condition, then deletes. Resolves with the revision of the pod. */
+async function remove(eviction: Eviction, resourceVersion: string | undefined): Promise<number> {
   const { request, pods, options, dryRun } = eviction;
   const { api, namespace, name } = request;
   const preconditions = { ...(resourceVersion ? { resourceVersion } : {}), ...options.preconditions };
@@ -146,7 +146,8 @@ async function remove(eviction: Eviction, resourceVersion: string | undefined): 
   }
   const context = request.writeContext("", dryRun);
   const wanted = { ...preconditions, ...(version ? { resourceVersion: version } : {}) };
-  await pods.delete(namespace, name, { ...options, preconditions: wanted }, context);
+  const { object } = await pods.delete(namespace, name, { ...options, preconditions: wanted }, context);
+  return object.revision;
 }
 
 const UNPROTECTED_PHASES: ReadonlySet<string> = new Set(["Succeeded", "Failed", "Pending"]);

@@ -9,6 +9,7 @@ import type {
 } from "@quorate/schema/api/apps/v1";
 import { validatePodTemplate } from "../../core/pod/validation/pod.ts";
 import { internalForm } from "../../generic/internal-form.ts";
+import { validateDelegation, validateDelegationUpdate } from "../../generic/workload/delegation.ts";
 import { counterValidator } from "../../generic/workload/status.ts";
 import {
   validateAlwaysRestarts,
@@ -19,8 +20,9 @@ import { integerAnnotation, ROLLBACK_TO } from "../legacy-annotations.ts";
 import { isZeroAmount, validateRequiredSelector } from "./rollout.ts";
 
 /** The selector is immutable. */
-export const validateDeployment: WriteValidator<Deployment> = ({ metadata, spec }, current, context) => {
-  const errors = new FieldErrors();
+export const validateDeployment: WriteValidator<Deployment> = (next, current, context) => {
+  const errors = new FieldErrors(context.gates);
+  const { metadata, spec } = next;
   errors.nonNegative(spec, "replicas", "spec");
   validateSelectorAndTemplate(spec, current?.spec, context, errors);
   validateStrategy(spec.strategy, errors);
@@ -34,16 +36,21 @@ export const validateDeployment: WriteValidator<Deployment> = ({ metadata, spec 
     errors.invalid("spec.progressDeadlineSeconds", seconds, "must be greater than minReadySeconds");
   }
   if (current) errors.immutable(spec.selector, current.spec.selector, "spec.selector");
+  validateDelegation(next, current, errors);
+  if (current) validateDelegationUpdate(next, current, errors);
   return errors.list;
 };
 
 /** The selector is immutable. */
-export const validateReplicaSet: WriteValidator<ReplicaSet> = ({ spec }, current, context) => {
-  const errors = new FieldErrors();
+export const validateReplicaSet: WriteValidator<ReplicaSet> = (next, current, context) => {
+  const errors = new FieldErrors(context.gates);
+  const { spec } = next;
   errors.nonNegative(spec, "replicas", "spec");
   errors.nonNegative(spec, "minReadySeconds", "spec");
   validateSelectorAndTemplate(spec, current?.spec, context, errors);
   if (current) errors.immutable(spec.selector, current.spec.selector, "spec.selector");
+  validateDelegation(next, current, errors);
+  if (current) validateDelegationUpdate(next, current, errors);
   return errors.list;
 };
 

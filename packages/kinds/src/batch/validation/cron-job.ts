@@ -2,6 +2,7 @@
 import { parseCronSchedule } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
 import type { CronJob, CronJobSpec } from "@quorate/schema/api/batch/v1";
+import { validateDelegation } from "../../generic/workload/delegation.ts";
 import type { WriteValidator } from "../../generic/workload/validation.ts";
 import { validateJobSpec } from "./job-spec.ts";
 import { isTimeZone } from "./time-zone.ts";
@@ -12,7 +13,7 @@ const TEMPLATE = "spec.jobTemplate.spec";
 
 /** The name's length is checked on create, the time zone whenever it changes. */
 export const validateCronJob: WriteValidator<CronJob> = ({ metadata, spec }, current, context) => {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(context.gates);
   validateSchedule(spec, current?.spec.schedule.includes("TZ") ?? false, errors);
   errors.nonNegative(spec, "startingDeadlineSeconds", "spec");
   if (spec.timeZone !== undefined && spec.timeZone !== current?.spec.timeZone)
@@ -20,6 +21,7 @@ export const validateCronJob: WriteValidator<CronJob> = ({ metadata, spec }, cur
   errors.oneOf(spec, "concurrencyPolicy", "spec", ["Allow", "Forbid", "Replace"]);
   const job = spec.jobTemplate.spec;
   validateJobSpec(job, TEMPLATE, errors, { context, current: current?.spec.jobTemplate.spec });
+  validateDelegation(spec.jobTemplate, current?.spec.jobTemplate, errors, "spec.jobTemplate.");
   if (job.selector) errors.invalid(`${TEMPLATE}.selector`, job.selector, "`selector` will be auto-generated");
   if (job.manualSelector) errors.notSupported(`${TEMPLATE}.manualSelector`, true, ["nil", "false"]);
   errors.nonNegative(spec, "successfulJobsHistoryLimit", "spec");

@@ -51,6 +51,11 @@ export function validateJobSpec(
   }
   const replacements = spec.podFailurePolicy ? ["Failed"] : ["Failed", "TerminatingOrFailed"];
   errors.oneOf(spec, "podReplacementPolicy", field, replacements, POINTER);
+  const hasBoth = (one?: JobSpec) => one?.scheduling && one.template.spec.schedulingGroup;
+  if (hasBoth(spec) && !hasBoth(current) && context.gates.hasChange("WorkloadDelegation")) {
+    const detail = "must not be set together with template.spec.schedulingGroup";
+    errors.addAll([{ type: "Invalid", field: `${field}.scheduling`, detail }]);
+  }
   validateScheduling(spec, `${field}.scheduling`, errors);
   validatePodTemplate(spec.template, `${field}.template`, errors, context, current?.template);
   validateRestartPolicy(spec, `${field}.template.spec.restartPolicy`, errors);

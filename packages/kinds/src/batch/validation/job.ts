@@ -3,6 +3,11 @@ import { checkDns1123Label, labelSelectorFrom } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
 import type { Job, JobSpec } from "@quorate/schema/api/batch/v1";
 import {
+  JOB_DELEGATION,
+  validateDelegation,
+  validateDelegationUpdate,
+} from "../../generic/workload/delegation.ts";
+import {
   validateSelectorSyntax,
   validateSelectsTemplate,
   type WriteValidator,
@@ -21,7 +26,7 @@ const IMMUTABLE_FIELDS = [
 
 /** An update may change little more than parallelism, deadlines and suspend. */
 export const validateJob: WriteValidator<Job> = (job, current, context) => {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(context.gates);
   const { spec } = job;
   if (!current && !spec.manualSelector) validateGeneratedSelector(job, errors);
   validateJobSpec(spec, "spec", errors, { context, current: current?.spec });
@@ -34,7 +39,9 @@ export const validateJob: WriteValidator<Job> = (job, current, context) => {
     validateTemplateUpdate(spec.template, current, context, errors);
     for (const key of IMMUTABLE_FIELDS) errors.immutable(spec[key], current.spec[key], `spec.${key}`);
     validateSchedulingUpdate(spec, current.spec, errors);
+    validateDelegationUpdate(job, current, errors, JOB_DELEGATION);
   }
+  validateDelegation(job, current, errors);
   validatePodHostnames(job, errors);
   return errors.list;
 };

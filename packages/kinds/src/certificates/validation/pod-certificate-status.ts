@@ -2,16 +2,14 @@
  * Validation of the status of a PodCertificateRequest: it is written once, as Issued, Denied or Failed, and
  * an issued certificate is for the requested key and lifetime. Who may write it is checked in admission.
  */
+
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { type FieldError, omitted, semanticEqual } from "@quorate/object";
 import { type Certificate, decodePem, maybeParseCertificate } from "@quorate/pki";
 import { FieldErrors } from "@quorate/schema";
-import type {
-  PodCertificateRequest,
-  PodCertificateRequestSpec,
-  PodCertificateRequestStatus,
-} from "@quorate/schema/api/certificates/v1";
+import type { PodCertificateRequest, PodCertificateRequestStatus } from "@quorate/schema/api/certificates/v1";
 import { validateConditions } from "../../generic/validation.ts";
-import { LIFETIME_SECONDS_MIN, stubRequestOf } from "./pod-certificate-request.ts";
+import { LIFETIME_SECONDS_MIN, requestedKeyOf } from "./pod-certificate-request.ts";
 
 const OUTCOMES = ["Issued", "Denied", "Failed"];
 const CHAIN = "status.certificateChain";
@@ -33,10 +31,12 @@ function outcomeOf({ conditions = [] }: PodCertificateRequestStatus): string | u
 /** Field errors of a write of the status at the time `nowMs`. */
 export function validatePodCertificateStatus(
   { status }: PodCertificateRequest,
-  { spec, status: stored }: PodCertificateRequest,
+  current: PodCertificateRequest,
   nowMs: number,
+  gates: FeatureGates,
 ): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(gates);
+  const stored = current.status;
   if (semanticEqual(status, stored)) return [];
   validateOutcomes(status, errors);
   validateConditions(status, "status", errors);
@@ -45,7 +45,7 @@ export function validatePodCertificateStatus(
   const reject = (detail: string) => errors.invalid("status", omitted, detail);
   if (outcomeOf(stored)) reject("immutable after PodCertificateRequest is issued, denied, or failed");
   else if (!outcome) reject('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
-  else if (outcome === "Issued") validateIssued(spec, status, nowMs, errors);
+  else if (outcome === "Issued") validateIssued(current, status, nowMs, errors);
   else if (!semanticEqual(status, { conditions: status.conditions })) {
     reject("non-condition status fields must be empty when denying or failing the PodCertificateRequest");
   }
@@ -55,7 +55,7 @@ export function validatePodCertificateStatus(
 function validateOutcomes(status: PodCertificateRequestStatus, errors: FieldErrors): void {
   let count = 0;
   status.conditions?.forEach((condition, index) => {
-    const at = `status.conditions.[${index}]`;
+    const at = `status.conditions${errors.gates.hasChange("MorePreciseErrors") ? "" : "."}[${index}]`;
     const { type } = condition;
     if (!OUTCOMES.includes(type)) {
       errors.notSupported(`${at}.type`, type, OUTCOMES);
@@ -70,7 +70,7 @@ function validateOutcomes(status: PodCertificateRequestStatus, errors: FieldErro
 }
 
 function validateIssued(
-  spec: PodCertificateRequestSpec,
+  request: PodCertificateRequest,
   status: PodCertificateRequestStatus,
   nowMs: number,
   errors: FieldErrors,
@@ -86,7 +86,7 @@ function validateIssued(
     return;
   }
   validateNames(leaf, errors);
-  const key = stubRequestOf(spec, errors)?.publicKey;
+  const key = requestedKeyOf(request, errors);
   if (!key) return;
   if (!key.der.equals(leaf.publicKey.der)) {
     errors.invalid(CHAIN, chain, "leaf certificate was not issued to the requested public key");
@@ -100,7 +100,7 @@ function validateIssued(
     if (!status[field]) errors.required(`status.${field}`, `must be present and ${detail}`);
   }
   if (errors.list.length > 0) return;
-  const problem = timeProblem(leaf, status, spec.maxExpirationSeconds ?? 0, nowMs);
+  const problem = timeProblem(leaf, status, request.spec.maxExpirationSeconds ?? 0, nowMs);
   if (!problem) {
     errors.string(CHAIN, chain, checkIntermediates);
     return;

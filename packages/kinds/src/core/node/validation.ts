@@ -115,7 +115,9 @@ function validateChange(
     seen.add(identity);
   });
   const old: NodeSpec = current.spec ?? {};
-  if (old.podCIDRs?.length && !semanticEqual(spec.podCIDRs, old.podCIDRs)) {
+  if (old.podCIDRs?.length && !spec.podCIDRs?.length && gates.hasChange("MorePreciseErrors")) {
+    errors.invalid("spec.podCIDRs", null, "field cannot be cleared once set");
+  } else if (old.podCIDRs?.length && !semanticEqual(spec.podCIDRs, old.podCIDRs)) {
     errors.forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid');
   }
   const changesProvider = old.providerID && spec.providerID !== old.providerID;

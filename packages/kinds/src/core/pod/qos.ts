@@ -2,7 +2,7 @@
 import { Quantity } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import type { PodSpec, ResourceRequirements } from "@quorate/schema/api/core/v1";
-import { isPodLevel } from "./resource-lists.ts";
+import { isHugePages, isPodLevel } from "./resource-lists.ts";
 
 type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 
@@ -10,7 +10,9 @@ type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 export function qosClassOf(spec: PodSpec, gates: StrategyContext["gates"]): QosClass {
   const { resources } = spec;
   if (resources && gates.isEnabled("PodLevelResources")) {
-    const isSet = Object.keys({ ...resources.requests, ...resources.limits }).some(isPodLevel);
+    const counts = (name: string) =>
+      isPodLevel(name) && !(isHugePages(name) && gates.hasChange("QosIgnoresHugePages"));
+    const isSet = Object.keys({ ...resources.requests, ...resources.limits }).some(counts);
     if (isSet || !gates.isEnabled("PodLevelResourcesFixKubeletQOSClass")) return classOf(resources);
   }
   let qos: QosClass | undefined;

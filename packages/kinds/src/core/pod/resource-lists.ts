@@ -1,4 +1,5 @@
 /** Sums and maxima of resource lists (`{ cpu: "100m", memory: "1Gi" }`), and what a whole pod requests. */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { type KubernetesObject, Quantity } from "@quorate/object";
 import type { PodSpec } from "@quorate/schema/api/core/v1";
 import { isSidecar } from "./containers.ts";
@@ -19,6 +20,11 @@ export function isHugePages(name: string): boolean {
 /** Whether the resource may be set at pod level. */
 export function isPodLevel(name: string): boolean {
   return name === "cpu" || name === "memory" || isHugePages(name);
+}
+
+/** Whether a claim can take the resource from a node. */
+export function isNodeAllocatable(name: string, gates: FeatureGates): boolean {
+  return isPodLevel(name) || (name === "ephemeral-storage" && gates.hasChange("AllocatableEphemeralStorage"));
 }
 
 /** The quantities of a decoded resource list. */

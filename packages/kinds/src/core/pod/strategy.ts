@@ -24,6 +24,8 @@ const STATUS_KEPT = [
   ...EARLIER_STATUS_KEPT,
   "resourceClaimStatuses" as const,
   ...(["extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses"] as const),
+  // Later releases have it instead of the one above.
+  "extraNodeAllocatableResources" as keyof Pod["status"],
 ];
 const METADATA_KEPT = [
   "labels",

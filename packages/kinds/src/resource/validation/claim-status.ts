@@ -14,6 +14,7 @@ import { RequestNames } from "./claim.ts";
 import {
   ITEMS_MAX,
   validateBindingConditions,
+  validateCapacityNames,
   validateConfiguration,
   validateList,
   validatePoolName,
@@ -97,6 +98,7 @@ function validateAllocation(
       validateBindingConditions(result, at, errors);
       if (errors.gates.hasChange("ResultTolerationsValidated")) validateTolerations(result, at, errors);
       validateSkippedOperations(result, at, errors);
+      validateCapacityNames(result.consumedCapacity, `${at}.consumedCapacity`, errors);
     },
   });
   validateList(devices.config, "status.allocation.devices.config", errors, {

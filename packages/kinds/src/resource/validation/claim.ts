@@ -13,6 +13,7 @@ import type { Gated } from "../../generic/validation.ts";
 import {
   CEL_COST_MAX,
   ITEMS_MAX,
+  validateCapacityNames,
   validateConfiguration,
   validateExpression,
   validateFullyQualifiedName,
@@ -171,6 +172,7 @@ class ClaimValidator {
       errors.invalid(`${field}.count`, count, "must not be specified when allocationMode is 'All'");
     }
     validateTolerations(request, field, errors);
+    validateCapacityNames(request.capacity?.requests, `${field}.capacity.requests`, errors);
   }
 
   #constraint(constraint: DeviceConstraint, field: string): void {

@@ -9,7 +9,7 @@ import type {
   NodeAllocatableMapping,
   NodeAllocatableOverhead,
 } from "@quorate/schema/api/resource/v1";
-import { isHugePages } from "../../core/pod/resource-lists.ts";
+import { isNodeAllocatable } from "../../core/pod/resource-lists.ts";
 import { validateNodeSelector } from "../../core/pod/validation/node-selector.ts";
 import type { Gated } from "../../generic/validation.ts";
 import { validateRequestPolicy } from "./request-policy.ts";
@@ -104,12 +104,23 @@ export function listLengthOf({ ints, bools, strings, versions }: DeviceAttribute
   return (ints?.length ?? 0) + (bools?.length ?? 0) + (strings?.length ?? 0) + (versions?.length ?? 0);
 }
 
+/** Whether a number of a version, or of its pre-release, has more than 18 digits. */
+function hasLongNumber(version: string): boolean {
+  const parts = version.split("+", 1)[0]!.replace("-", ".").split(".");
+  return parts.some((part) => /^\d{19,}$/.test(part));
+}
+
 function validateAttribute(attribute: DeviceAttribute, field: string, errors: FieldErrors): void {
   const validateString = (text: string, at: string) => {
     if (Buffer.byteLength(text) > VALUE_BYTES_MAX) errors.tooLong(at, VALUE_BYTES_MAX);
   };
   const validateVersion = (text: string, at: string) => {
-    if (!isSemver(text)) errors.invalid(at, text, "must be a string compatible with semver.org spec 2.0.0");
+    const why = "must be a string compatible with semver.org spec 2.0.0";
+    if (!errors.gates.hasChange("DeviceNamesTightened")) {
+      if (!isSemver(text)) errors.invalid(at, text, why);
+    } else if (!isSemver(text) || hasLongNumber(text)) {
+      errors.invalid(at, text, `${why}, with at most 18 digits in numbers`);
+    }
     validateString(text, at);
   };
   if (attribute.string !== undefined) validateString(attribute.string, `${field}.string`);
@@ -152,6 +163,14 @@ function validateNodeChoice(device: Device, field: string, errors: FieldErrors, 
   if (nodeName) errors.subdomain(`${field}.nodeName`, nodeName);
   else if (nodeName === "") errors.invalid(`${field}.nodeName`, "", "must not be empty");
   if (nodeSelector) validateNodeSelector(nodeSelector, `${field}.nodeSelector`, errors);
+  const terms = nodeSelector?.nodeSelectorTerms;
+  if (nodeSelector && terms?.length !== 1 && errors.gates.hasChange("DeviceNamesTightened")) {
+    errors.invalid(
+      `${field}.nodeSelector.nodeSelectorTerms`,
+      terms,
+      "must have exactly one node selector term",
+    );
+  }
   if (allNodes === false) errors.invalid(`${field}.allNodes`, false, "must be either unset or set to true");
   const chosen = NODE_FIELDS.filter((key) => device[key]).map((key) => `\`${key}\``);
   const oneOf = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`allNodes\` is required when ${inSlice}`;
@@ -162,7 +181,7 @@ function validateNodeChoice(device: Device, field: string, errors: FieldErrors, 
 function validateNodeAllocatable(device: Device, field: string, errors: FieldErrors): void {
   for (const [name, { mapping, overhead }] of Object.entries(device.nodeAllocatableResources ?? {})) {
     const at = `${field}.nodeAllocatableResources[${name}]`;
-    if (name !== "cpu" && name !== "memory" && !isHugePages(name)) {
+    if (!isNodeAllocatable(name, errors.gates)) {
       errors.invalid(at, name, "must be a node allocatable resource name");
     }
     if (!mapping && !overhead) errors.required(at, "at least one of mapping or overhead must be set");

@@ -86,8 +86,12 @@ export function validateAttributeName(name: string, field: string, errors: Field
     return;
   }
   const parts = name.split("/", 3);
-  // Compat: kube-apiserver accepts any name with several slashes.
-  if (parts.length > 2) return;
+  if (parts.length > 2) {
+    // Compat: earlier releases accept any name with several slashes.
+    if (!errors.gates.hasChange("DeviceNamesTightened")) return;
+    errors.invalid(field, name, "must not contain more than one slash");
+    return;
+  }
   const identifier = parts.pop()!;
   const [domain] = parts;
   if (domain === "") empty("the domain must not be empty");
@@ -97,6 +101,12 @@ export function validateAttributeName(name: string, field: string, errors: Field
     if (Buffer.byteLength(identifier) > IDENTIFIER_BYTES_MAX) errors.tooLong(field, IDENTIFIER_BYTES_MAX);
     errors.string(field, identifier, checkCIdentifier);
   }
+}
+
+/** The names of the capacities that a request asks for, or that an allocation consumes. */
+export function validateCapacityNames(amounts: object | undefined, field: string, errors: FieldErrors): void {
+  if (!amounts || !errors.gates.hasChange("DeviceNamesTightened")) return;
+  for (const name of Object.keys(amounts)) validateAttributeName(name, field, errors);
 }
 
 /** An attribute name that has its domain. */

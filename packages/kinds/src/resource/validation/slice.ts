@@ -1,5 +1,5 @@
 /** Validation of ResourceSlices: the pool, the choice of nodes, and what concerns all devices together. */
-import { type FieldError, ownField } from "@quorate/object";
+import { type FieldError, ownField, semanticEqual } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
 import type { Device, ResourceSlice, ResourceSliceSpec } from "@quorate/schema/api/resource/v1";
 import { validateNodeSelector } from "../../core/pod/validation/node-selector.ts";
@@ -46,9 +46,15 @@ export function validateSlice(
   else if (sharedCounters && devices) {
     errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
   }
-  const before = new Map(current?.spec.devices?.map((device) => [device.name, device]));
+  // Later releases validate all of the devices or none; earlier ones skip a device's unchanged parts.
+  const isWhole = gates.hasChange("UnchangedDevicesAccepted");
+  const before = new Map(isWhole ? [] : current?.spec.devices?.map((device) => [device.name, device]));
   const choosesNodes = spec.perDeviceNodeSelection === true;
-  validateList(devices, "spec.devices", errors, {
+  const isKept =
+    isWhole &&
+    spec.perDeviceNodeSelection === current?.spec.perDeviceNodeSelection &&
+    semanticEqual(devices, current?.spec.devices);
+  validateList(isKept ? undefined : devices, "spec.devices", errors, {
     keyField: "name",
     max: hasOwnSlices && devices?.some(isAdvanced) ? ADVANCED_DEVICES_MAX : DEVICES_MAX,
     keyOf: ({ name }) => name,

@@ -22,6 +22,7 @@ const TOKEN_SECONDS_MIN = 600;
 const TOKEN_SECONDS_MAX = 2 ** 32;
 const LIFECYCLES = ["Persistent", "Ephemeral"];
 const NODE_ID_BYTES_MAX = 256;
+const HEALTH = ["StorageDegraded", "StorageHealthUnknown", "StorageHealthy", "StorageUnreachable"];
 const HEALTH_CONDITIONS_MAX = 16;
 const HEALTH_REASON_BYTES_MAX = 256;
 const HEALTH_MESSAGE_BYTES_MAX = 1024;
@@ -69,10 +70,15 @@ function validateTokenRequests(requests: readonly TokenRequest[], errors: FieldE
 }
 
 /** As on create; whether volumes are attached and their lifecycle modes are immutable. */
-export function validateCsiDriverUpdate(next: CSIDriver, { spec: old }: CSIDriver): FieldError[] {
+export function validateCsiDriverUpdate(
+  next: CSIDriver,
+  { spec: old }: CSIDriver,
+  { gates }: Gated,
+): FieldError[] {
   const errors = new FieldErrors();
-  // Compat: kube-apiserver misspells this field.
-  errors.immutable(next.spec.attachRequired, old.attachRequired, "spec.attachedRequired");
+  // Compat: earlier releases misspell this field.
+  const field = gates.hasChange("MorePreciseErrors") ? "spec.attachRequired" : "spec.attachedRequired";
+  errors.immutable(next.spec.attachRequired, old.attachRequired, field);
   errors.immutable(next.spec.volumeLifecycleModes, old.volumeLifecycleModes, "spec.volumeLifecycleModes");
   return [...validateCsiDriver(next), ...errors.list];
 }
@@ -127,8 +133,12 @@ export function validateCsiNodeUpdate(
 }
 
 /** The health of each driver's storage backend. */
-export function validateCsiNodeStatus({ status }: CSINode): FieldError[] {
-  const errors = new FieldErrors();
+export function validateCsiNodeStatus(
+  { status }: CSINode,
+  _current: CSINode,
+  { gates }: Gated,
+): FieldError[] {
+  const errors = new FieldErrors(gates);
   const names = new Set<string>();
   status?.storageHealth?.forEach(({ name, healthConditions = [] }, index) => {
     const at = `status.storageHealth[${index}]`;
@@ -151,7 +161,8 @@ function validateHealthCondition(
   errors: FieldErrors,
 ): void {
   const { reason, message = "" } = condition;
-  errors.oneOf(condition, "status", field, ["StorageDegraded", "StorageUnreachable"], POINTER);
+  if (errors.gates.hasChange("MoreStorageHealthStatuses")) errors.oneOf(condition, "status", field, HEALTH);
+  else errors.oneOf(condition, "status", field, ["StorageDegraded", "StorageUnreachable"], POINTER);
   errors.requiredString(condition, "reason", field, checkConditionReason);
   if (Buffer.byteLength(reason) > HEALTH_REASON_BYTES_MAX)
     errors.tooLong(`${field}.reason`, HEALTH_REASON_BYTES_MAX);
@@ -163,14 +174,15 @@ function validateHealthCondition(
 }
 
 /** Capacity is counted for a class, on the nodes that a selector may name. */
-export function validateStorageCapacity(object: CSIStorageCapacity): FieldError[] {
-  return capacityErrors(object, false).list;
+export function validateStorageCapacity(object: CSIStorageCapacity, context: Gated): FieldError[] {
+  return capacityErrors(object, false, context).list;
 }
 
-function capacityErrors(object: CSIStorageCapacity, allowsAnyValue: boolean): FieldErrors {
+function capacityErrors(object: CSIStorageCapacity, allowsAnyValue: boolean, { gates }: Gated): FieldErrors {
   const errors = new FieldErrors();
   validateLabelSelector(object.nodeTopology, "nodeTopology", errors, allowsAnyValue);
-  errors.subdomain("storageClassName", object.storageClassName);
+  if (!object.storageClassName && gates.hasChange("MorePreciseErrors")) errors.required("storageClassName");
+  else errors.subdomain("storageClassName", object.storageClassName);
   if (object.capacity && Quantity.parse(object.capacity).sign < 0) {
     errors.invalid("capacity", object.capacity, "must be greater than or equal to 0");
   }
@@ -181,8 +193,9 @@ function capacityErrors(object: CSIStorageCapacity, allowsAnyValue: boolean): Fi
 export function validateStorageCapacityUpdate(
   next: CSIStorageCapacity,
   current: CSIStorageCapacity,
+  context: Gated,
 ): FieldError[] {
-  const errors = capacityErrors(next, hasInvalidSelectorValue(current.nodeTopology));
+  const errors = capacityErrors(next, hasInvalidSelectorValue(current.nodeTopology), context);
   for (const key of ["nodeTopology", "storageClassName"] as const)
     errors.immutable(next[key], current[key], key);
   return errors.list;

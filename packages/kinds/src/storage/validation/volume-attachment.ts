@@ -13,10 +13,21 @@ const METADATA_BYTES_MAX = 256 * 1024;
 const MESSAGE_BYTES_MAX = 1024;
 
 /** The spec and the status. */
-export function validateVolumeAttachment({ spec, status }: VolumeAttachment, { gates }: Gated): FieldError[] {
+export function validateVolumeAttachment(attachment: VolumeAttachment, context: Gated): FieldError[] {
+  return attachmentErrors(attachment, true, context);
+}
+
+function attachmentErrors(
+  { spec, status }: VolumeAttachment,
+  checksFormats: boolean,
+  { gates }: Gated,
+): FieldError[] {
   const errors = new FieldErrors(gates);
-  errors.driverName("spec.attacher", spec.attacher);
+  const { persistentVolumeName: name } = spec.source;
+  if (checksFormats) errors.driverName("spec.attacher", spec.attacher);
+  else if (spec.attacher === "") errors.required("spec.attacher");
   validateSource(spec.source, errors);
+  if (checksFormats && name !== undefined) errors.subdomain("spec.source.persistentVolumeName", name);
   errors.subdomain("spec.nodeName", spec.nodeName);
   validateStatus(status, errors);
   return errors.list;
@@ -36,7 +47,6 @@ function validateSource(
   if (inlineVolumeSpec) errors.forbidden(field, text);
   else if (name === "")
     errors.required(`${field}.persistentVolumeName`, "must specify non empty persistentVolumeName");
-  errors.subdomain(`${field}.persistentVolumeName`, name);
 }
 
 function validateStatus(status: VolumeAttachmentStatus | undefined, errors: FieldErrors): void {
@@ -62,5 +72,6 @@ export function validateVolumeAttachmentUpdate(
 ): FieldError[] {
   const errors = new FieldErrors();
   errors.immutable(next.spec, current.spec, "spec");
-  return [...validateVolumeAttachment(next, context), ...errors.list];
+  const checksFormats = context.gates.hasChange("AttachmentFormatsOnUpdate");
+  return [...attachmentErrors(next, checksFormats, context), ...errors.list];
 }

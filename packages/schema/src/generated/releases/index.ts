@@ -5,4 +5,5 @@ export const RELEASE_FILES: Readonly<Record<number, () => Promise<{ default: unk
   34: () => import("./1.34.json", { with: { type: "json" } }),
   35: () => import("./1.35.json", { with: { type: "json" } }),
   36: () => import("./1.36.json", { with: { type: "json" } }),
+  38: () => import("./1.38.json", { with: { type: "json" } }),
 };

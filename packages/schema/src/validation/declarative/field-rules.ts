@@ -43,6 +43,7 @@ export const SHORT_CIRCUIT: ReadonlySet<string> = new Set([
   "immutable",
   "update",
   "maxItems",
+  "maxProperties",
 ]);
 
 /** Splits `beta:minimum=0` into its parts. */
@@ -104,6 +105,14 @@ function plainRule({ name, argument }: RuleText, field: RuleField): Rule {
         const { length } = itemsOf(value);
         if (length > limit) errors.tooMany(path, length, limit);
       };
+    case "maxProperties":
+      return ({ errors }, path, value) => {
+        const { length } = Object.keys(value ?? {});
+        if (length > limit) errors.tooMany(path, length, limit);
+      };
+    case "neq":
+      return ({ errors }, path, value) =>
+        String(value) === argument && errors.invalid(path, value, `must not be equal to ${argument}`);
     case "maxBytes":
       return ({ errors }, path, value) =>
         Buffer.byteLength(value as string) > limit && errors.tooLong(path, limit);
@@ -124,8 +133,8 @@ function plainRule({ name, argument }: RuleText, field: RuleField): Rule {
         (value as number) < (old as number) &&
         errors.invalid(path, value, `may not be decreased from ${old}`);
     case "enum": {
-      if (table.enum === undefined) return () => {};
-      const values = [...table.enum].sort();
+      const values = (argument === "" ? table.enum : argument.split(","))?.toSorted();
+      if (values === undefined) return () => {};
       return ({ errors }, path, value) =>
         values.includes(value as string) || errors.notSupported(path, value, values);
     }

@@ -103,6 +103,9 @@ function validateUnreservedDomain(errors: FieldErrors, field: string, value: unk
 
 /** By struct and field. */
 export const CUSTOM_CHECKS: Readonly<Record<string, Check<unknown>>> = lookupTable({
+  "Condition.lastTransitionTime": (errors: FieldErrors, field: string, time: unknown) => {
+    if (!time) errors.required(field);
+  },
   "EvictionRequestSpec.requester": validateUnreservedDomain,
   "EvictionResponder.name": validateUnreservedDomain,
   "EvictionResponder.priority": (errors: FieldErrors, field: string, priority: unknown) => {

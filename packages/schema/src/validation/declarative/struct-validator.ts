@@ -20,7 +20,14 @@ import {
   type RuleText,
   SHORT_CIRCUIT,
 } from "./field-rules.ts";
-import { itemUnionRule, modeRule, type TaggedField, unionRule } from "./union-rules.ts";
+import {
+  dependentRule,
+  itemUnionRule,
+  memberRule,
+  modeRule,
+  type TaggedField,
+  unionRule,
+} from "./union-rules.ts";
 
 type Resolve = (ref: TypeName) => TypeTable;
 
@@ -32,7 +39,10 @@ const NOT_OF_FIELD = new Set([
   "keys",
   "set",
   "unionMember",
+  "member",
   "mode",
+  "dependentRequired",
+  "dependentForbidden",
   "zeroOrOneOfMember",
 ]);
 const SUBFIELD = /^subfield\((\w+)\)$/;
@@ -67,7 +77,11 @@ export function structValidator(type: TypeTable, resolve: Resolve): Rule {
     const members = named("unionMember");
     const modes = named("mode").sort(([a], [b]) => a.name.localeCompare(b.name));
     rule = inOrder([
+      ...[...named("dependentForbidden"), ...named("dependentRequired")].map((tagged) =>
+        dependentRule(tagged, type.byName.get(tagged[1].argument)!),
+      ),
       ...modes.map(modeRule),
+      ...named("member").map(memberRule),
       ...(members.length > 0 ? [unionRule(members)] : []),
       ...fields.map(({ field, texts }) => fieldValidator(field, texts, resolve)),
     ]);

@@ -63,3 +63,32 @@ export function modeRule([field, text]: TaggedField): Rule {
     } else if (isInMode && presence === "required") errors.required(`${path}.${name}`);
   });
 }
+
+/** `+k8s:unionMember` beside a `+k8s:unionDiscriminator`: a field is set for exactly one value of that. */
+export function memberRule([field, text]: TaggedField): Rule {
+  const [discriminator = "", own] = text.argument.split(",");
+  const { name } = field;
+  return withPrefixes(text, ({ errors }, path, value, old) => {
+    const [next, before] = [value as JsonObject, old as JsonObject | undefined];
+    const isGiven = isSet(field, next[name]);
+    if (isGiven === (next[discriminator] === own)) return;
+    if (before && next[discriminator] === before[discriminator] && isGiven === isSet(field, before[name])) {
+      return;
+    }
+    const when = `be specified when \`${discriminator}\` is "${own}"`;
+    errors.invalid(`${path}.${name}`, "", `${isGiven ? "may only" : "must"} ${when}`);
+  });
+}
+
+/** `+k8s:dependentRequired` and `+k8s:dependentForbidden`: a field that is set needs or excludes another. */
+export function dependentRule([field, text]: TaggedField, dependent: FieldTable): Rule {
+  const isRequired = text.name === "dependentRequired";
+  const has = (struct: unknown, one: FieldTable) => isSet(one, (struct as JsonObject)[one.name]);
+  const isBroken = (struct: unknown) => has(struct, field) && has(struct, dependent) !== isRequired;
+  return withPrefixes(text, ({ errors }, path, value, old) => {
+    if (!isBroken(value) || (old !== undefined && isBroken(old))) return;
+    const at = `${path}.${dependent.name}`;
+    if (isRequired) errors.required(at, `must be set when ${field.name} is set`);
+    else errors.forbidden(at, `may not be set when ${field.name} is set`);
+  });
+}

@@ -50,6 +50,10 @@ export function validatePodSpec(
   validateContainers({ spec, volumes, claims, options }, field, errors);
   validatePodResources(spec, claims, field, errors, options);
   if (spec.hostNetwork) validateHostNetworkPorts(spec, pod !== undefined, field, errors);
+  // Only later releases have the field, and its gate cannot be enabled.
+  if ("podNetwork" in spec && !options.oldHas((old) => "podNetwork" in old)) {
+    errors.forbidden(`${field}.podNetwork`, "the NetworkIsolatedPods feature gate is disabled");
+  }
   errors.oneOf(spec, "restartPolicy", field, RESTART_POLICIES);
   errors.oneOf(spec, "dnsPolicy", field, DNS_POLICIES);
   if (spec.nodeSelector) errors.labels(spec.nodeSelector, `${field}.nodeSelector`);

@@ -15,8 +15,13 @@ const ONLY = "only cpu and memory resources are mutable";
 
 /** Field errors of a write of `resize`. */
 export function validateResize(next: Pod, current: Pod, { gates }: StrategyContext): FieldError[] {
-  const errors = new FieldErrors();
+  const errors = new FieldErrors(gates);
   const [spec, old] = [next.spec, current.spec];
+  const hasPodLevel = HALVES.some((half) => spec.resources?.[half] || old.resources?.[half]);
+  if (hasPodLevel && !gates.hasChange("PodLevelResizeValidated")) {
+    errors.forbidden("[]", "pods with pod-level resources cannot be resized");
+    return errors.list;
+  }
   if (isMirror(current) || old.os?.name === "windows") {
     errors.forbidden("[]", `${isMirror(current) ? "static" : "windows"} pods cannot be resized`);
     return errors.list;
@@ -30,9 +35,10 @@ export function validateResize(next: Pod, current: Pod, { gates }: StrategyConte
     );
   }
   const running = current.status.containerStatuses?.find(({ state }) => state.running);
-  if (running && !running.resources)
+  const isRelaxed = gates.hasChange("ResizeRelaxed");
+  if (running && !running.resources && !isRelaxed)
     errors.forbidden("spec", "Pod running on node without support for resize");
-  if (HALVES.some((half) => spec.resources?.[half] || old.resources?.[half])) {
+  if (hasPodLevel) {
     if (!gates.isEnabled("InPlacePodLevelResourcesVerticalScaling")) {
       const why =
         "resize of pods with pod-level resources is forbidden when InPlacePodLevelResourcesVerticalScalingEnabled feature gate is disabled";
@@ -160,7 +166,7 @@ function validateVolumeSizes({ volumes = [] }: PodSpec, old: PodSpec, errors: Fi
       errors.forbidden(`${at}.name`, "volumes may not be renamed or reordered on resize");
     } else if (!semanticEqual(unsized, former)) {
       errors.forbidden(at, "only sizeLimit of memory-backed emptyDir volumes is mutable on resize");
-    } else if ((size.sign === 0) !== (before.sign === 0)) {
+    } else if ((size.sign === 0) !== (before.sign === 0) && !errors.gates.hasChange("ResizeRelaxed")) {
       errors.forbidden(sizeField, "adding or removing sizeLimit on an existing volume is not allowed");
     } else if (size.compare(before) !== 0 && emptyDir?.medium !== "Memory") {
       errors.forbidden(sizeField, "sizeLimit is only mutable for memory-backed emptyDir volumes");

@@ -240,4 +240,25 @@ export function validatePodResources(
       errors.invalid(`${at}.containers[${index}][${name}].limits`, `${own}`, why);
     }
   });
+  if (!options.gates.isEnabled("PodLevelResourcesFixInitContainerLimits")) return;
+  const excessive = excessiveInitLimits(spec);
+  if (excessive.length === 0 || options.oldHas(hasExcessiveInitLimits)) return;
+  for (const { index, name, own } of excessive) {
+    const why = `must be less than or equal to pod limits of ${limits.get(name)}`;
+    errors.invalid(`${field}.initContainers[${index}].resources.limits[${name}]`, `${own}`, why);
+  }
+}
+
+/** The limits of init containers that exceed those of the pod. */
+function excessiveInitLimits(spec: PodSpec): { index: number; name: string; own: Quantity }[] {
+  const limits = resourcesIn(spec, "limits");
+  return (spec.initContainers ?? []).flatMap((container, index) =>
+    [...resourcesIn(container, "limits")]
+      .filter(([name, own]) => own.compare(limits.get(name) ?? own) > 0)
+      .map(([name, own]) => ({ index, name, own })),
+  );
+}
+
+function hasExcessiveInitLimits(spec: PodSpec): boolean {
+  return excessiveInitLimits(spec).length > 0;
 }

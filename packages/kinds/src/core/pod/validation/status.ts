@@ -1,10 +1,18 @@
 /** Validation of a pod's status, which kubelets and schedulers write; some of it can't be reverted. */
 import { type FieldError, parseIp, rangeText } from "@quorate/object";
 import { FieldErrors, type StrategyContext } from "@quorate/schema";
-import type { Container, Pod, PodIP, PodSpec, PodStatus } from "@quorate/schema/api/core/v1";
+import type {
+  Container,
+  Pod,
+  PodIP,
+  PodSpec,
+  PodStatus,
+  VolumeHealthStatus,
+} from "@quorate/schema/api/core/v1";
 import { checkConditionReason, legacyIpCheck } from "../../../generic/validation.ts";
 import { validateAnnotationUpdates, validatePodAnnotations } from "./annotations.ts";
 import { validateAllocatedResources, validateClaimStatuses } from "./claim-status.ts";
+import { validateExtraResources } from "./extra-resources.ts";
 import { validateId } from "./files.ts";
 import { type Gates, PodOptions } from "./options.ts";
 import { allowsRestartRules, canRestartAll } from "./restart-rules.ts";
@@ -46,7 +54,8 @@ export function validatePodStatus(next: Pod, current: Pod, { gates }: StrategyCo
   errors.immutable(status.qosClass ?? "", before.qosClass ?? "", "status.qosClass");
   validateRestarts(status, before, spec, errors, options);
   validateClaimStatuses(status, spec, errors);
-  if (status.volumeHealth) validateVolumeHealth(status, spec, errors);
+  validateExtraResources(status, spec, errors);
+  if (status.volumeHealth || "volumeStatuses" in status) validateVolumeHealth(status, spec, errors);
   validatePodIps(status, before, errors, gates);
   if (status.hostIPs) {
     requireFirst(status.hostIPs, status.hostIP, "hostIP", errors);
@@ -97,13 +106,22 @@ function mayRestart(container: Container | undefined, spec: PodSpec, exitCode: n
   return policy === "OnFailure" ? exitCode !== 0 : policy !== "Never";
 }
 
-function validateVolumeHealth(status: PodStatus, spec: PodSpec, errors: FieldErrors): void {
+/** An item of `volumeHealth`, or of `volumeStatuses`, which later releases have instead. */
+type VolumeStatus = VolumeHealthStatus & { name: string; healthStatus?: VolumeHealthStatus };
+
+function validateVolumeHealth(
+  status: PodStatus & { volumeStatuses?: VolumeStatus[] },
+  spec: PodSpec,
+  errors: FieldErrors,
+): void {
   const volumes = firstByName(spec.volumes);
-  status.volumeHealth?.forEach(({ name, healthConditions }, index) => {
-    const at = `status.volumeHealth[${index}]`;
-    if (name !== "" && !volumes.has(name)) errors.notFound(`${at}.name`, name);
-    healthConditions?.forEach((condition, position) => {
-      errors.optionalString(condition, "reason", `${at}.healthConditions[${position}]`, checkConditionReason);
+  const list = status.volumeHealth ? "volumeHealth" : "volumeStatuses";
+  status[list]?.forEach((item: VolumeStatus, index) => {
+    const at = `status.${list}[${index}]`;
+    if (item.name !== "" && !volumes.has(item.name)) errors.notFound(`${at}.name`, item.name);
+    const field = `${at}${item.healthStatus ? ".healthStatus" : ""}.healthConditions`;
+    (item.healthStatus ?? item).healthConditions?.forEach((condition, position) => {
+      errors.optionalString(condition, "reason", `${field}[${position}]`, checkConditionReason);
     });
   });
 }
