@@ -1,11 +1,13 @@
 /** Three members: of Quorate, or of kube-apiserver and etcd. Both get the same flags, close to kubeadm's. */
 import { writeFile } from "node:fs/promises";
-import type { ServerChild } from "@quorate/bench/child";
-import { type CommandLine, waitFor } from "../rig/command.ts";
+import { type ServerChild, untilReady } from "@quorate/bench/child";
+import type { CommandLine } from "../rig/command.ts";
 import type { Programs } from "../rig/go-programs.ts";
 import type { Machine } from "../rig/machine.ts";
 import { MEMBERS, SERVICE_CIDR, STORE_URL } from "./addresses.ts";
 import { isApiServerReady, pkiFile } from "./credentials.ts";
+
+const START_MS = 600_000;
 
 /** Which API server and store run. */
 export type Server = "quorate" | "kube-apiserver";
@@ -60,6 +62,8 @@ function storeFlags({ name, address }: Machine): string[] {
     `--initial-cluster=${cluster.join()}`,
     `--listen-client-urls=${STORE_URL}`,
     `--advertise-client-urls=${STORE_URL}`,
+    // Only on the loopback of the member's own network namespace.
+    "--client-cert-auth=false",
     `--listen-peer-urls=https://${address}:2380`,
     `--initial-advertise-peer-urls=https://${address}:2380`,
     `--peer-cert-file=${pkiFile(`${name}-peer.crt`)}`,
@@ -91,7 +95,8 @@ export async function startMember(machine: Machine, options: ControlPlaneOptions
     },
     async start() {
       daemons = commands.map(([name, command]) => machine.startDaemon(name, command));
-      await waitFor(`${machine.name} to be ready`, () => isApiServerReady(machine.address));
+      const isReady = () => isApiServerReady(machine.address);
+      await untilReady(daemons.at(-1)!, `the API server on ${machine.name}`, START_MS, isReady);
     },
   };
   await member.start();
