@@ -42,6 +42,7 @@ test("keys and values are copied as they were at one revision, and compared", as
   t.false(isFirst);
   t.deepEqual(await contents(target), before);
   t.deepEqual([report.copied.keys, report.sourceRevision, report.isResumed], [700, 701, false]);
+  t.is(report.sourceRevisionAtEnd, 703);
 });
 
 test("no revision goes back, and a client at a revision of the source must relist", async (t) => {
@@ -51,9 +52,27 @@ test("no revision goes back, and a client at a revision of the source must relis
   t.deepEqual(await contents(target), await contents(source));
   t.true((await target.range(ALL)).kvs.every(({ modRevision }) => modRevision > sourceRevision));
   await t.throwsAsync(target.range({ ...ALL, revision: sourceRevision }), { code: "COMPACTED" });
-  const { target: far } = await stores(t);
-  const report = await copyKeySpace({ source, target: far, prefix: "", replace: false, revisionGapMax: 100 });
-  t.true(report.targetRevision < 100);
+});
+
+test("a client must relist also where the target was ahead, and is not sent its deletions", async (t) => {
+  const { source, target } = await stores(t);
+  await fill(source, 2);
+  await fill(target, 20);
+  const { sourceRevision } = await copyKeySpace({ source, target, prefix: "", replace: true });
+  await t.throwsAsync(target.range({ ...ALL, revision: sourceRevision + 1 }), { code: "COMPACTED" });
+});
+
+test("a target too far behind is rejected and left as it was, unless lower revisions are allowed", async (t) => {
+  const { source, target } = await stores(t);
+  for (let round = 0; round < 60; round++) await fill(source, 2);
+  const options = { source, target, prefix: "", replace: false, revisionGapMax: 100 };
+  for (const replace of [false, true]) {
+    const message = /revision 121 and the target at 1,.*--allow-lower-revisions/;
+    await t.throwsAsync(copyKeySpace({ ...options, replace }), { code: "COPY_REVISION_GAP", message });
+  }
+  t.is(await target.barrier(), 1);
+  t.true((await copyKeySpace({ ...options, allowsLowerRevisions: true })).targetRevision < 121);
+  t.deepEqual(await contents(target), await contents(source));
 });
 
 test("only keys of the prefix are copied, and only they must be absent in the target", async (t) => {

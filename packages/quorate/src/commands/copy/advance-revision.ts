@@ -2,7 +2,7 @@
  * Moves the revision of a copy's target past the source's, so that no client sees a revision go back. etcd's
  * API can only do that by writes, one a revision, which limits the gap that can be closed.
  */
-import { hasCode } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 import type { Kv, Revision } from "@quorate/mvcc";
 import { isPassing } from "./batch-writer.ts";
 
@@ -19,10 +19,20 @@ export interface AdvanceOptions {
   readonly progress: (done: number, total: number) => void;
 }
 
-/**
- * Does nothing if the target is there already, or too far behind. Otherwise it also compacts, so that a watch
- * from a revision of the source is told to relist and is not served the target's unrelated history.
- */
+/** Rejects with COPY_REVISION_GAP if `advanceRevision` would leave the target behind. Writes nothing. */
+export async function checkRevisionGap(target: Kv, { revision, gapMax }: AdvanceOptions): Promise<void> {
+  const start = await target.barrier();
+  if (revision - start <= gapMax) return;
+  throw new CodedError(
+    "COPY_REVISION_GAP",
+    `the source is at revision ${revision} and the target at ${start}, more than --max-revision-gap ` +
+      `(${gapMax}) behind: resource versions would go back, and watches would miss changes without an ` +
+      "error. Move the data by `snapshot save` and `restore`, raise --max-revision-gap, or give " +
+      "--allow-lower-revisions and restart every client",
+  );
+}
+
+/** Does nothing if the target is there already, or too far behind. */
 export async function advanceRevision(target: Kv, options: AdvanceOptions): Promise<void> {
   const { revision, gapMax, signal, progress } = options;
   const start = await target.barrier();
@@ -36,9 +46,15 @@ export async function advanceRevision(target: Kv, options: AdvanceOptions): Prom
     });
   }
   // Also what an interrupted run has left.
-  const { header, deleted } = await target.deleteRange({ key: SCRATCH.key });
-  if (deleted === 0) return;
-  await target.compact({ revision: header.revision }).catch((error: unknown) => {
+  await target.deleteRange({ key: SCRATCH.key });
+}
+
+/**
+ * Compacts, so that a watch from a revision of the source is told to relist. The target's history is
+ * unrelated to it, and after `--replace` has a deletion of every key.
+ */
+export async function dropHistory(target: Kv, revision: Revision): Promise<void> {
+  await target.compact({ revision }).catch((error: unknown) => {
     if (!hasCode(error, "COMPACTED")) throw error;
   });
 }

@@ -20,6 +20,7 @@ export interface CopyFlags {
   readonly prefix: string;
   readonly replace: boolean;
   readonly maxRevisionGap: number;
+  readonly allowLowerRevisions: boolean;
   readonly output: string;
 }
 
@@ -49,6 +50,11 @@ export function addCopyFlags(command: Command, direction: CopyDirection): Comman
       `advance the revision of ${into} to the source's, a write each, if it is at most this far behind`,
       integer(0),
       REVISION_GAP_MAX,
+    )
+    .option(
+      "--allow-lower-revisions",
+      `copy even if ${into} is further behind; then every client that watches must be restarted`,
+      false,
     )
     .option("-o, --output <form>", "json or text", oneOf("json", "text"), "text")
     .allowExcessArguments(false);
@@ -109,6 +115,7 @@ export async function runCopy(flags: CopyFlags, direction: CopyDirection): Promi
       prefix,
       replace,
       revisionGapMax,
+      allowsLowerRevisions: flags.allowLowerRevisions,
       signal,
       progress: meter.show,
     });
@@ -118,6 +125,7 @@ export async function runCopy(flags: CopyFlags, direction: CopyDirection): Promi
     process.stdout.write(
       flags.output === "json" ? `${JSON.stringify(report, undefined, 2)}\n` : text(report),
     );
+    for (const warning of warnings(report)) process.stderr.write(`Warning: ${warning}\n`);
   } finally {
     meter.end();
     stopping.close();
@@ -134,11 +142,15 @@ function text(report: CopyReport): string {
     `Revision ${sourceRevision} of the source is revision ${targetRevision} of the target.`,
     `Both hold the same: SHA-256 ${copied.hash} over keys and values.`,
   ];
-  if (targetRevision < sourceRevision) {
-    lines.push(
-      "Revisions go back, since the target was more than --max-revision-gap behind. Before clients use it,",
-      "save a snapshot of it and restore that with --bump-revision, or restart everything that watches.",
-    );
-  }
   return `${lines.join("\n")}\n`;
+}
+
+/** The two cases in which a client has seen a revision that the target lacks. */
+function* warnings({ sourceRevision, sourceRevisionAtEnd = sourceRevision, targetRevision }: CopyReport) {
+  if (targetRevision < sourceRevision)
+    yield "revisions go back. Restart every client that watches, kubelets and controllers included.";
+  if (sourceRevisionAtEnd > sourceRevision) {
+    yield `the source has gone on to revision ${sourceRevisionAtEnd}, and its writes since ` +
+      `${sourceRevision} are not in the copy. To move clients, stop its writers and repeat with --replace.`;
+  }
 }

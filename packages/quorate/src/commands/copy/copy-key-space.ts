@@ -6,7 +6,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError, compareBytes, hasCode, SystemClock } from "@quorate/base";
 import type { KeyValue, Kv, Revision } from "@quorate/mvcc";
 import { type CopyMark, type FoundMark, MARK_KEY, readMark } from "@quorate/server/copy-mark";
-import { advanceRevision, REVISION_GAP_MAX } from "./advance-revision.ts";
+import {
+  type AdvanceOptions,
+  advanceRevision,
+  checkRevisionGap,
+  dropHistory,
+  REVISION_GAP_MAX,
+} from "./advance-revision.ts";
 import { BatchWriter } from "./batch-writer.ts";
 import { ContentDigest, type ContentSummary } from "./content-digest.ts";
 import { keyPages, rangeOf } from "./key-pages.ts";
@@ -22,6 +28,8 @@ export interface CopyOptions {
   readonly replace: boolean;
   /** How far the target's revision may be advanced to reach the source's. */
   readonly revisionGapMax?: number;
+  /** Copy also into a target that is further behind. */
+  readonly allowsLowerRevisions?: boolean;
   readonly signal?: AbortSignal;
   readonly progress?: (progress: CopyProgress) => void;
   readonly clock?: Clock;
@@ -39,6 +47,8 @@ export interface CopyProgress {
 export interface CopyReport {
   /** The source's revision that was copied. */
   readonly sourceRevision: Revision;
+  /** The source's revision when the copy was verified; absent if it no longer responds. */
+  readonly sourceRevisionAtEnd: Revision | undefined;
   readonly targetRevision: Revision;
   readonly isResumed: boolean;
   readonly copied: ContentSummary;
@@ -53,15 +63,22 @@ const SETTLE_MS = 500;
 const NO_LEASE = { id: 0n, isNew: false };
 
 /**
- * Copies, then compares. Rejects with TARGET_NOT_EMPTY, COPY_SOURCE_COMPACTED, COPY_OF_ANOTHER,
- * COPY_DISTURBED, COPY_DIFFERS, or what the stores reject with; except after the first and the last, the same
- * call resumes the copy.
+ * Copies, then compares. Rejects before any write with TARGET_NOT_EMPTY, COPY_OF_ANOTHER or
+ * COPY_REVISION_GAP; later with COPY_SOURCE_COMPACTED or COPY_DIFFERS; or with COPY_DISTURBED or what the
+ * stores reject with, after which the same call resumes the copy.
  */
 export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   const { source, target, prefix, replace } = options;
   const { header } = await source.range({ ...rangeOf(prefix), limit: 1, countOnly: true });
   const sourceCluster = header.clusterId.toString(16);
   const found = replace ? await overrideMark(target) : await findOwnMark(target, sourceCluster, prefix);
+  const advance: AdvanceOptions = {
+    revision: header.revision,
+    gapMax: options.revisionGapMax ?? REVISION_GAP_MAX,
+    signal: options.signal,
+    progress: (keys, total) => options.progress?.({ phase: "advancing", keys, total, bytes: 0 }),
+  };
+  if (!options.allowsLowerRevisions) await checkRevisionGap(target, advance);
   const isResumed = found.mark !== undefined;
   const mark: CopyMark = found.mark ?? {
     sourceCluster,
@@ -80,18 +97,15 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
       await writer.markDeleted();
     }
     // Safety: before the keys, so that each gets a revision that no client has seen in the source.
-    await advanceRevision(target, {
-      revision: header.revision,
-      gapMax: options.revisionGapMax ?? REVISION_GAP_MAX,
-      signal: options.signal,
-      progress: (keys, total) => options.progress?.({ phase: "advancing", keys, total, bytes: 0 }),
-    });
+    await advanceRevision(target, advance);
     const { copied, expiredKeys } = await copyAll(options, mark, writer, leases);
     const targetRevision = await verify(options, copied);
     leases.checkKept();
+    await dropHistory(target, targetRevision);
     await writer.removeMark();
-    const { count } = leases;
-    return { sourceRevision: mark.revision, targetRevision, isResumed, copied, leases: count, expiredKeys };
+    const sourceRevisionAtEnd = await source.barrier().catch(() => undefined);
+    const revisions = { sourceRevision: mark.revision, sourceRevisionAtEnd, targetRevision };
+    return { ...revisions, isResumed, copied, leases: leases.count, expiredKeys };
   } finally {
     leases.close();
   }
