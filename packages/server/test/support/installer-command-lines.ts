@@ -1,6 +1,6 @@
 /**
- * The kube-apiserver flags that installers write, with their values. Files are named below `$D`, values that
- * a user chooses are examples, and the address and port to listen on are left to the test.
+ * The kube-apiserver and etcd flags that installers write, with their values. Files are named below `$D`,
+ * values that a user chooses are examples, and the addresses and ports to listen on are left to the test.
  */
 const lines = (...parts: string[]) => parts.join(" ").trim().split(/\s+/);
 
@@ -132,6 +132,95 @@ export const INSTALLER_COMMAND_LINES: Readonly<Record<string, readonly string[]>
      --service-account-extend-token-expiration=false --encryption-provider-config=$D/encryption.yaml
      --tls-cipher-suites=${CIS_SUITES}`,
   ),
+};
+
+const MEMBER = `--name=cp1 --data-dir=$D/etcd --listen-client-urls=https://$CLIENT
+  --advertise-client-urls=https://$CLIENT --listen-peer-urls=https://$PEER
+  --initial-advertise-peer-urls=https://$PEER --client-cert-auth=true --cert-file=$D/leaf.crt
+  --key-file=$D/leaf.key --trusted-ca-file=$D/ca.crt --peer-client-cert-auth=true
+  --peer-cert-file=$D/leaf.crt --peer-key-file=$D/leaf.key --peer-trusted-ca-file=$D/ca.crt`;
+const FIRST = "--initial-cluster=cp1=https://$PEER";
+const KUBEADM_ETCD = `${FIRST} --snapshot-count=10000 --listen-metrics-urls=http://$METRICS
+  --feature-gates=InitialCorruptCheck=true --watch-progress-notify-interval=5s`;
+
+/** etcd's, by installer. `$CLIENT`, `$PEER`, `$METRICS` and `$HTTP` are addresses with a port. */
+export const ETCD_COMMAND_LINES: Readonly<Record<string, readonly string[]>> = {
+  // cmd/kubeadm/app/phases/etcd/local.go, with what section 2 of the CIS benchmark asks for
+  "kubeadm and CIS": lines(MEMBER, KUBEADM_ETCD, "--auto-tls=false --peer-auto-tls=false"),
+  "k3s and RKE2": ["--config-file=$D/rancher-etcd.yaml"],
+  // pkg/component/controller/etcd.go
+  k0s: lines(
+    MEMBER,
+    `--tls-min-version=TLS1.2 --log-level=info --enable-pprof=false --cipher-suites=${SUITES}
+     --auth-token=jwt,pub-key=$D/jwt.pub,priv-key=$D/jwt.key,sign-method=RS512,ttl=10m`,
+  ),
+  // internal/app/machined/pkg/system/services/etcd.go
+  Talos: lines(
+    MEMBER,
+    FIRST,
+    `--initial-cluster-state=new --auto-tls=false --peer-auto-tls=false
+     --experimental-initial-corrupt-check=true --experimental-watch-progress-notify-interval=5s
+     --experimental-compact-hash-check-enabled=true`,
+  ),
+  // The StatefulSet of the chart kamaji-etcd
+  Kamaji: lines(
+    MEMBER,
+    FIRST,
+    `--initial-cluster-state=new --initial-cluster-token=kamaji --listen-metrics-urls=http://$METRICS
+     --auto-compaction-mode=periodic --auto-compaction-retention=5m --snapshot-count=10000
+     --quota-backend-bytes=8589934592`,
+  ),
+  Gardener: ["--config-file=$D/gardener-etcd.yaml"],
+};
+
+const TRANSPORT = {
+  "cert-file": "$D/leaf.crt",
+  "key-file": "$D/leaf.key",
+  "client-cert-auth": true,
+  "trusted-ca-file": "$D/ca.crt",
+};
+const MEMBER_FILE = {
+  name: "cp1",
+  "data-dir": "$D/etcd",
+  "listen-client-urls": "https://$CLIENT",
+  "advertise-client-urls": "https://$CLIENT",
+  "listen-peer-urls": "https://$PEER",
+  "initial-advertise-peer-urls": "https://$PEER",
+  "initial-cluster": "cp1=https://$PEER",
+  "initial-cluster-state": "new",
+};
+
+/** The configuration files that etcd's command lines name. */
+export const ETCD_FILES: Readonly<Record<string, object>> = {
+  // ETCDConfig in pkg/daemons/executor/executor.go
+  "rancher-etcd.yaml": {
+    ...MEMBER_FILE,
+    "client-transport-security": TRANSPORT,
+    "peer-transport-security": TRANSPORT,
+    "listen-client-http-urls": "https://$HTTP",
+    "listen-metrics-urls": "http://$METRICS",
+    "election-timeout": 5000,
+    "heartbeat-interval": 500,
+    "snapshot-count": 10000,
+    logger: "zap",
+    "log-outputs": ["stderr"],
+    "socket-options": { "reuse-address": true, "reuse-port": true },
+    "experimental-initial-corrupt-check": true,
+    "experimental-watch-progress-notify-interval": 5_000_000_000,
+  },
+  // The ConfigMap of etcd-druid, as its sidecar hands it to etcd
+  "gardener-etcd.yaml": {
+    ...MEMBER_FILE,
+    "client-transport-security": { ...TRANSPORT, "auto-tls": false },
+    "peer-transport-security": { ...TRANSPORT, "auto-tls": false },
+    "initial-cluster-token": "etcd-cluster",
+    metrics: "extensive",
+    "snapshot-count": 75000,
+    "enable-v2": false,
+    "quota-backend-bytes": 8589934592,
+    "auto-compaction-mode": "periodic",
+    "auto-compaction-retention": "30m",
+  },
 };
 
 const CONFIG = "apiserver.config.k8s.io/v1";

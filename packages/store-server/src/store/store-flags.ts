@@ -187,6 +187,7 @@ const EXPERIMENTAL: Readonly<Record<string, string>> = lookupTable({
   "experimental-warning-unary-request-duration": "warning-unary-request-duration",
   "experimental-bootstrap-defrag-threshold-megabytes": "bootstrap-defrag-threshold-megabytes",
   "experimental-memory-mlock": "memory-mlock",
+  "experimental-max-learners": "max-learners",
   "experimental-snapshot-catchup-entries": "snapshot-catchup-entries",
   "experimental-compaction-sleep-interval": "compaction-sleep-interval",
   "experimental-downgrade-check-time": "downgrade-check-time",
