@@ -238,7 +238,8 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
   });
   trustIntermediates(server);
   server.on("tlsClientError", (error, socket) => {
-    targets.rejected?.(`${socket.remoteAddress}:${socket.remotePort}`, error);
+    // A socket that the client has closed no longer has its address.
+    targets.rejected?.(socket.remoteAddress ? `${socket.remoteAddress}:${socket.remotePort}` : "", error);
     socket.destroy();
   });
   const { renewTls } = targets;
