@@ -27,12 +27,12 @@ const KUBELET_SERVICE = `while sleep 1; do
   rm /run/kubelet.pid
 done`;
 
-/** A namespace fails the preflight checks; kube-proxy's pod is privileged, and CoreDNS needs it. */
+/** A namespace fails the preflight checks. */
 function kubeadmWrapper(kubeadm: string): string {
   return `#!/bin/sh
 case "$1 $2" in
-  "init --config") set -- "$@" --skip-phases=preflight,addon ;;
-  join*) set -- "$@" --skip-phases=preflight ;;
+  "init --config" | join*) set -- "$@" --skip-phases=preflight ;;
+  upgrade*) set -- "$@" --ignore-preflight-errors=all ;;
 esac
 exec '${kubeadm}' "$@"
 `;
@@ -48,10 +48,24 @@ const ELECTION_ARGS = Object.entries(ELECTION).map(([name, value]) => ({
   value,
 }));
 
-/** Continues the page's ClusterConfiguration with what a `Machine` needs. */
+/** In a directory that kubeadm mounts. */
+const ENCRYPTION_FILE = "/etc/kubernetes/pki/encryption.json";
+const ENCRYPTION = {
+  apiVersion: "apiserver.config.k8s.io/v1",
+  kind: "EncryptionConfiguration",
+  resources: [
+    {
+      resources: ["secrets"],
+      providers: [{ aescbc: { keys: [{ name: "a", secret: btoa("k".repeat(32)) }] } }],
+    },
+  ],
+};
+
+/** Continues the page's ClusterConfiguration with encryption at rest, and what a `Machine` needs. */
 export const RIG_CONFIGURATION = `controllerManager: ${JSON.stringify({
   extraArgs: [...ELECTION_ARGS, { name: "node-monitor-grace-period", value: "5m" }],
 })}
+apiServer: {extraArgs: [{name: encryption-provider-config, value: ${ENCRYPTION_FILE}}]}
 scheduler: ${JSON.stringify({ extraArgs: ELECTION_ARGS })}
 ---
 ${JSON.stringify({
@@ -95,6 +109,7 @@ export class KubeadmNode {
     await machine.writeFile("/usr/local/bin/systemctl", SYSTEMCTL);
     await machine.writeFile("/usr/local/bin/kubeadm", kubeadmWrapper(tools.kubeadm));
     await machine.writeFile("/etc/kubernetes/patches/etcd0.json", JSON.stringify(ETCD_PATCH));
+    await machine.writeFile(ENCRYPTION_FILE, JSON.stringify(ENCRYPTION));
     await node.shell(`chmod +x /usr/local/bin/{systemctl,kubeadm}
       ln -sf '${tools.kubelet}' '${tools.kubectl}' '${tools.etcdutl}' /usr/local/bin/
       ln -s '${sandboxPath("logs", `${name}-pods`)}' /var/log/pods
@@ -128,9 +143,29 @@ export class KubeadmNode {
     });
   }
 
+  /** The names of the store's members, sorted. */
+  async members(): Promise<string[]> {
+    const { members } = await this.#callStore("cluster/member/list", {});
+    return members.map(({ name }: { name: string }) => name).sort();
+  }
+
+  /** A key's value in the node's store, and the time that its lease has left. */
+  async stored(key: string): Promise<{ readonly value: string; readonly secondsLeft: number }> {
+    const { value, lease } = (await this.#callStore("kv/range", { key: btoa(key) })).kvs[0];
+    const { TTL = 0 } = lease ? await this.#callStore("lease/timetolive", { ID: lease }) : {};
+    return { value: atob(value), secondsLeft: Number(TTL) };
+  }
+
   /** Whether the one running process of a static pod is Quorate. */
   async runsQuorate(pod: "kube-apiserver" | "etcd"): Promise<boolean> {
     const program = await this.shell('readlink "/proc/$(pgrep -f "(^|/)$POD --")/exe"', { POD: pod });
     return program.includes("/quorate/");
+  }
+
+  /** Calls etcd's JSON API. */
+  async #callStore(path: string, body: object) {
+    const curl = `cd /etc/kubernetes/pki; curl -sSf --cacert etcd/ca.crt --cert apiserver-etcd-client.crt \\
+      --key apiserver-etcd-client.key https://127.0.0.1:2379/v3/${path} -d "$BODY"`;
+    return JSON.parse(await this.shell(curl, { BODY: JSON.stringify(body) }));
   }
 }

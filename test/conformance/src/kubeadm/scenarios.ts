@@ -1,5 +1,5 @@
 /** The order of the page's steps, and what must hold after each. */
-import { strictEqual } from "node:assert";
+import { deepStrictEqual, strictEqual } from "node:assert";
 import { note } from "../rig/command.ts";
 import { type KubeadmNode, RIG_CONFIGURATION } from "./kubeadm-node.ts";
 import { Workload } from "./workload.ts";
@@ -37,13 +37,35 @@ async function createCluster(nodes: Nodes): Promise<Workload> {
   return Workload.start(nodes);
 }
 
-/** kubeadm creates a cluster on Quorate's images. */
+/** The same images under another tag stand for a new release, so kubeadm replaces every static pod. */
+async function upgrade(nodes: Nodes, workload: Workload): Promise<void> {
+  const NEXT = "0.99.0";
+  for (const node of nodes) {
+    const tag = "ctr -n k8s.io images tag localhost/quorate/$name:{$VERSION,$NEXT}";
+    await node.shell(`for name in etcd kube-apiserver; do ${tag}; done`, { NEXT });
+    await node.step("patches", { VERSION: NEXT });
+    await onAll([node], node === nodes[0] ? "upgrade-first" : "upgrade-other");
+    const pods = "-n kube-system pod/{etcd,kube-apiserver}-$NODE_NAME";
+    const images = await node.shell(`kubectl get ${pods} -o jsonpath={.items[*].spec.containers[0].image}`);
+    strictEqual(images, `localhost/quorate/etcd:${NEXT} localhost/quorate/kube-apiserver:${NEXT}`);
+    await workload.verify(node, `upgraded-${node.machine.name}`);
+  }
+}
+
+/** kubeadm creates a cluster on Quorate's images, upgrades it, and removes a node. */
 export async function newCluster(nodes: Nodes): Promise<void> {
   await onAll(nodes, "install");
   await onAll(nodes, "patches");
   const workload = await createCluster(nodes);
   await requireServers(nodes, true);
   await workload.exercise(nodes.at(-1)!, "new");
+  await workload.verify(nodes.at(-1)!, "new");
+  await upgrade(nodes, workload);
+  if (nodes.length === 1) return;
+  await onAll(nodes.slice(-1), "reset");
+  const others = nodes.slice(0, -1).map(({ machine }) => machine.name);
+  deepStrictEqual(await nodes[0]!.members(), others);
+  await workload.verify(nodes[0]!, "reset");
 }
 
 /** kubeadm creates a cluster on kube-apiserver and etcd, which is moved to Quorate and back. */
