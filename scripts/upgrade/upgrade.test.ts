@@ -2,7 +2,7 @@
 import test from "ava";
 import { SystemClock, systemRandom } from "../../packages/base/src/index.ts";
 import { LocalKv } from "../../packages/mvcc/src/index.ts";
-import { readServedApi } from "../../packages/server/src/flags/read-served-api.ts";
+import { readServedApi, type ServedApiFlags } from "../../packages/server/src/flags/read-served-api.ts";
 import { type RunningApi, serveApi } from "../../packages/server/src/member/serve-api.ts";
 import { PlaneClient } from "../../packages/testing/src/plane-client.ts";
 import { issuePlaneKeys } from "../../packages/testing/src/plane-keys.ts";
@@ -72,4 +72,40 @@ test(`three members go from 1.${FROM} to the next release and back, and lose not
     },
   };
   t.true((await upgradeAndRollBack(members, FROM, t.log)) >= 70);
+});
+
+test("the default release reads what a later one stored, and can update it", async (t) => {
+  const keys = await issuePlaneKeys(["127.0.0.1"], []);
+  const kv = await LocalKv.open({ clock: new SystemClock() });
+  const keepAlive = setInterval(() => {}, 1_000);
+  t.teardown(async () => {
+    await kv.close();
+    clearInterval(keepAlive);
+  });
+  const clientOf = async (flags: ServedApiFlags): Promise<PlaneClient> => {
+    const api = await serveApi({
+      ...keys.settings,
+      ...(await readServedApi(flags, () => {})),
+      ...{ kv, clock: new SystemClock(), random: systemRandom(), log: () => {} },
+      listen: { host: "127.0.0.1", port: 0 },
+      serviceRanges: "10.0.0.0/24",
+      leadership: { isLeader: flags.kubernetesVersion !== undefined, onChange: () => () => {} },
+    });
+    const client = new PlaneClient(api.server.url, keys.authority.certificate, keys.admin);
+    t.teardown(() => Promise.all([client.close(), api.stop()]).then(() => {}));
+    if (flags.kubernetesVersion) await api.bootstrapped();
+    return client;
+  };
+  const later = await clientOf({ kubernetesVersion: "1.38", minCompatibilityVersion: "1.38" });
+  const usual = await clientOf({});
+  const metadata = { name: "later", namespace: "default" };
+  const spec = { containers: [{ name: "c", image: "i" }], serviceAccountName: "later" };
+  await later.create({ apiVersion: "v1", kind: "ServiceAccount", metadata });
+  const pod = await later.create({ apiVersion: "v1", kind: "Pod", metadata, spec });
+  const status = { phase: "Running", extraNodeAllocatableResources: [{ limits: { cpu: "1" } }] };
+  await later.request("PUT", "/api/v1/namespaces/default/pods/later/status", { ...pod, status });
+  t.like(await usual.list("v1", "Pod"), [{ status: { phase: "Running" } }]);
+  t.like(await later.get(pod), { status });
+  await usual.replace({ ...(await usual.get(pod)), metadata: { ...metadata, labels: { a: "b" } } });
+  t.like(await later.get(pod), { metadata: { labels: { a: "b" } }, status: { phase: "Running" } });
 });

@@ -72,7 +72,9 @@ export class FeatureGates {
 
   /** Whether the release has a change that no gate guards. */
   hasChange(name: ReleaseChange): boolean {
-    return RELEASE_CHANGES[name] <= this.version.release;
+    const since: number | readonly number[] = RELEASE_CHANGES[name];
+    const { release } = this.version;
+    return typeof since === "number" ? since <= release : since.includes(release);
   }
 
   /** The gates that must be enabled for this one to be enabled. */

@@ -4,7 +4,10 @@
  * does.
  */
 
-/** The minor version of the first release that has each change. */
+/**
+ * The minor version of the first release that has each change. A list names all releases that have one, if
+ * it was taken back, or came with patch releases.
+ */
 export const RELEASE_CHANGES = {
   /** An init container with restartPolicyRules needs a restartPolicy. */
   InitRestartRulesNeedPolicy: 35,
@@ -44,6 +47,10 @@ export const RELEASE_CHANGES = {
   ClaimStatusIgnoresMetadata: 35,
   /** A resize of a pod with pod-level resources is validated, not only rejected. */
   PodLevelResizeValidated: 35,
+  /** With DeclarativeValidationTakeover, the effect of a device toleration may not be empty. */
+  TolerationEffectRequired: [35],
+  /** The status of a StorageVersionMigration needs a resourceVersion. */
+  MigrationVersionRequired: [35],
   /** Tables mark the default IngressClass, and show a Node's architecture beside its kernel. */
   DetailedCells: 36,
   /** Policies and webhook configurations whose names end in `.static.k8s.io` get a warning. */
@@ -80,6 +87,10 @@ export const RELEASE_CHANGES = {
   CustomStatusIgnoresMetadata: 36,
   /** A ServiceCIDR's status is written, and tracked in managedFields, only through its subresource. */
   ServiceCIDRStatusWiped: 36,
+  /** A Workload has podGroupTemplates, as in v1alpha2, instead of podGroups. */
+  PodGroupTemplates: 36,
+  /** A CSIDriver has the field preventPodSchedulingIfMissing. */
+  PreventSchedulingField: 36,
   /** A PodCertificateRequest can have a stub CSR instead of a public key. */
   StubRequests: 36,
   /** The formats of a VolumeAttachment's attacher and volume name are validated on update too. */
@@ -88,6 +99,8 @@ export const RELEASE_CHANGES = {
   BudgetCauseInForbidden: 37,
   /** The v1beta1 marker in a budget's selector is dropped by the strategy, so it counts as a change. */
   BudgetMarkerDroppedLate: 37,
+  /** An update whose fields can't be tracked keeps managedFields instead of wiping them. */
+  ManagedFieldsKeptOnFailure: 37,
   /** A Binding's target must be a valid node name. */
   BindingTargetValidated: 37,
   /** An image volume needs a reference in pod templates too, not only in pods. */
@@ -147,7 +160,7 @@ export const RELEASE_CHANGES = {
   /** The response to a binding or an eviction has the pod's resourceVersion. */
   ResourceVersionInSuccess: 38,
   /** The labels and annotations of a Binding are validated. */
-  BindingMetadataValidated: 38,
+  BindingMetadataValidated: [35, 36, 38],
   /** A resize needs no resources in the containers' statuses, and may add or remove a volume's sizeLimit. */
   ResizeRelaxed: 38,
   /** Pod-level resources decide the QoS class only if they have CPU or memory. */

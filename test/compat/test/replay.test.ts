@@ -24,10 +24,10 @@ for (const files of byProfile(await loadCaseFiles([]))) {
   }
 }
 
-const sample = await loadCaseFiles(["releases/rules"]);
 // Not serial: the releases run side by side in this process.
 for (const release of RELEASE_MINORS.filter((minor) => minor !== KUBERNETES.minor)) {
   test(`${versionText(release)} has the fields, resources and rules of its kube-apiserver`, async (t) => {
+    const sample = await loadCaseFiles([release > KUBERNETES.minor ? "releases/newest" : "releases/rules"]);
     const [result] = await check(sample, recordingsOf(versionText(release)), effectiveVersion(release));
     t.is(result!.error, undefined);
     t.true(result!.compared > 0);

@@ -23,6 +23,8 @@ const PRIORITIES: readonly (readonly [group: string, version: string, ofGroup: n
     ["admissionregistration.k8s.io", "v1alpha1", 16_700, 9],
     ["scheduling.k8s.io", "v1beta1", 16_600, 9],
     ["scheduling.k8s.io", "v1alpha3", 16_600, 3],
+    ["scheduling.k8s.io", "v1alpha2", 16_600, 2],
+    ["scheduling.k8s.io", "v1alpha1", 16_600, 1],
     ["coordination.k8s.io", "v1beta1", 16_500, 13],
     ["coordination.k8s.io", "v1alpha2", 16_500, 12],
     ["resource.k8s.io", "v1beta2", 16_200, 15],

@@ -7,7 +7,14 @@ import type { FeatureGateName } from "@quorate/base/feature-gates";
 import type { Deployment, ReplicaSet } from "@quorate/schema/api/apps/v1";
 import type { Job } from "@quorate/schema/api/batch/v1";
 import type { Lease } from "@quorate/schema/api/coordination/v1";
-import type { Container, PersistentVolumeClaim, Pod, PodSpec, PodStatus } from "@quorate/schema/api/core/v1";
+import type {
+  Container,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  PodSpec,
+  PodStatus,
+} from "@quorate/schema/api/core/v1";
 import type { EndpointSlice } from "@quorate/schema/api/discovery/v1";
 import type { Workload, WorkloadSpec } from "@quorate/schema/api/scheduling/v1beta1";
 
@@ -177,6 +184,15 @@ export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = looku
         for (const mount of mounts) delete mount.volumeStatus;
       },
     },
+  }),
+  // Unlike its tag says, a new node loses the field, and a write of the status keeps it.
+  Node: rules<Node>({
+    object: {
+      NodeDeclaredFeatures({ status }, current) {
+        if (current === undefined) delete status?.declaredFeatures;
+      },
+    },
+    status: { NodeDeclaredFeatures() {} },
   }),
   PersistentVolumeClaim: rules<PersistentVolumeClaim>({
     object: {

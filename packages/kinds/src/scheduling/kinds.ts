@@ -7,6 +7,7 @@ import { nameAndAgeCells } from "../generic/columns.ts";
 import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { validateStatusConditions } from "../generic/status-conditions.ts";
 import { compositePodGroupCells, podGroupCells, priorityClassCells } from "./columns.ts";
+import { schedulingConversions } from "./conversion.ts";
 import { schedulingDefaults } from "./defaults.ts";
 import {
   validateCompositePodGroup,
@@ -51,4 +52,5 @@ export const schedulingGroup: ApiGroup = {
     }),
   },
   defaults: schedulingDefaults,
+  conversions: schedulingConversions,
 };

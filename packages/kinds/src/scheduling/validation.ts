@@ -10,6 +10,7 @@ import type {
   WorkloadSpec,
 } from "@quorate/schema/api/scheduling/v1beta1";
 import { type Gated, type StatusValidator, validateConditions } from "../generic/validation.ts";
+import { validateFirstWorkload } from "./first-workload-validation.ts";
 
 const PRIORITY_MAX = 1_000_000_000;
 const SYSTEM_CLASSES: Readonly<Record<string, number>> = lookupTable({
@@ -148,10 +149,12 @@ function isDeeperThan(template: CompositePodGroupTemplate, levels: number): bool
 
 /** The tree of templates: unique names, a limited depth, one priority, and no composite without children. */
 export function validateWorkload(
-  { spec }: Workload,
+  workload: Workload,
   current: Workload | undefined,
   { gates }: Gated,
 ): FieldError[] {
+  if (!gates.hasChange("PodGroupTemplates")) return validateFirstWorkload(workload, current);
+  const { spec } = workload;
   const errors = new FieldErrors();
   const names = new Set<string>();
   // Duplicates within one list are reported by its tags.

@@ -17,7 +17,9 @@ function csiDriver(driver: CSIDriver, { gates }: DefaultsContext): void {
   if (!spec.volumeLifecycleModes?.length) spec.volumeLifecycleModes = ["Persistent"];
   fillNil(spec, "requiresRepublish", false);
   if (gates.isEnabled("SELinuxMountReadWriteOncePod")) fillNil(spec, "seLinuxMount", false);
-  if (gates.isEnabled("VolumeLimitScaling")) fillNil(spec, "preventPodSchedulingIfMissing", false);
+  if (gates.isEnabled("VolumeLimitScaling") && gates.hasChange("PreventSchedulingField")) {
+    fillNil(spec, "preventPodSchedulingIfMissing", false);
+  }
 }
 
 /** Defaulters of storage, by model. */

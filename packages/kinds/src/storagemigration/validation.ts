@@ -48,7 +48,8 @@ export const validateMigrationStatus: StatusValidator<StorageVersionMigration> =
   const { resourceVersion: version = "", conditions = null } = next.status;
   const before = current.status.resourceVersion;
   const at = "status.resourceVersion";
-  if (version !== "" && !/^[1-9]\d*$/.test(version)) {
+  const isChecked = version !== "" || context.gates.hasChange("MigrationVersionRequired");
+  if (isChecked && !/^[1-9]\d*$/.test(version)) {
     errors.invalid(at, version, `resource version is not well formed: ${version}`);
   }
   validateConditions(next.status, "status", errors);

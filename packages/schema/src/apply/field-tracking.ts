@@ -62,7 +62,8 @@ export function fieldTracking(
   }
   let tracking = parts.get(subresource);
   if (tracking === undefined) {
-    tracking = new FieldTracking(new KindVersion(schema, resource, subresource), subresource);
+    const keeps = schema.gates.hasChange("ManagedFieldsKeptOnFailure");
+    tracking = new FieldTracking(new KindVersion(schema, resource, subresource), subresource, keeps);
     parts.set(subresource, tracking);
   }
   return tracking;
@@ -102,9 +103,12 @@ const scales = new WeakMap<SchemaRegistry, FieldTracking>();
 export class FieldTracking {
   readonly #version: TrackedVersion;
   readonly #subresource: string;
+  readonly #keepsOnFailure: boolean;
   #blank: JsonObject | undefined;
 
-  constructor(version: TrackedVersion, subresource: string) {
+  /** `keepsOnFailure`: an update that can't be tracked keeps the managed fields, or else wipes them. */
+  constructor(version: TrackedVersion, subresource: string, keepsOnFailure = true) {
+    this.#keepsOnFailure = keepsOnFailure;
     this.#version = version;
     this.#subresource = subresource;
   }
@@ -144,7 +148,7 @@ export class FieldTracking {
       setManagedFields(next, yield* trackUpdate(before, after, ownership, this.#version, owner, now));
     } catch (error) {
       if (!(error instanceof ItemError)) throw error;
-      setManagedFields(next, stored);
+      setManagedFields(next, this.#keepsOnFailure ? stored : undefined);
     }
   }
 

@@ -85,7 +85,7 @@ export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[numb
   WatchCacheStallResume: internal("watch cache"),
   WatchFromStorageWithoutPrevKV: internal("etcd client"),
   WebhookRoundTripLoadBalancing: internal("webhook connection pool"),
-  WorkloadAwarePreemption: fixed("scheduling.k8s.io/v1alpha2 is not served"),
+  WorkloadAwarePreemption: fixed("pod groups of v1alpha2 have no priority and no disruption mode"),
   WorkloadControlledSwap: NO_RULES,
   WorkloadWithDeployment: partial(
     true,

@@ -13,6 +13,7 @@ import { type Gated, validateConditions } from "../../generic/validation.ts";
 import { RequestNames } from "./claim.ts";
 import {
   ITEMS_MAX,
+  requiresEffect,
   validateBindingConditions,
   validateCapacityNames,
   validateConfiguration,
@@ -96,7 +97,9 @@ function validateAllocation(
       names.validate(result.request, `${at}.request`, errors);
       validateDeviceReference(result, at, errors);
       validateBindingConditions(result, at, errors);
-      if (errors.gates.hasChange("ResultTolerationsValidated")) validateTolerations(result, at, errors);
+      if (errors.gates.hasChange("ResultTolerationsValidated") || requiresEffect(errors)) {
+        validateTolerations(result, at, errors);
+      }
       validateSkippedOperations(result, at, errors);
       validateCapacityNames(result.consumedCapacity, `${at}.consumedCapacity`, errors);
     },

@@ -33,6 +33,11 @@ function effectsOf({ gates }: FieldErrors): readonly string[] {
   return gates.hasChange("DeviceTaintsRevised") ? EFFECTS : EFFECTS.slice(0, 2);
 }
 
+/** Whether a toleration needs an effect, also that of an allocation result. */
+export function requiresEffect({ gates }: Gated): boolean {
+  return gates.hasChange("TolerationEffectRequired") && gates.isEnabled("DeclarativeValidationTakeover");
+}
+
 /** How a list is validated. */
 export interface ListRules<T> {
   /** The items of a longer list are not validated. */
@@ -220,7 +225,9 @@ export function validateTolerations(
     else if (operator === "Exists" && value) {
       errors.invalid(`${at}.value`, value, "must be empty for operator `Exists`");
     }
-    errors.oneOf(toleration, "effect", at, effectsOf(errors), { optional: true });
+    if (!toleration.effect && requiresEffect(errors)) {
+      errors.notSupported(`${at}.effect`, "", effectsOf(errors));
+    } else errors.oneOf(toleration, "effect", at, effectsOf(errors), { optional: true });
   });
 }
 
