@@ -86,7 +86,7 @@ test("the default release reads what a later one stored, and can update it", asy
     const api = await serveApi({
       ...keys.settings,
       ...(await readServedApi(flags, () => {})),
-      ...{ kv, clock: new SystemClock(), random: systemRandom(), log: () => {} },
+      ...{ kv, clock: new SystemClock(), random: systemRandom(), log: () => {}, namespaceSettleMs: 0 },
       listen: { host: "127.0.0.1", port: 0 },
       serviceRanges: "10.0.0.0/24",
       leadership: { isLeader: flags.kubernetesVersion !== undefined, onChange: () => () => {} },

@@ -79,6 +79,7 @@ export class FeatureGates {
 
   /** The gates that must be enabled for this one to be enabled. */
   dependenciesOf(name: FeatureGateName): readonly FeatureGateName[] {
+    if (this.specOf(name).stage === "PreAlpha") return [];
     return OF_RELEASES[this.version.release]?.dependencies[name] ?? DEPENDENCIES[name] ?? [];
   }
 

@@ -157,7 +157,7 @@ export const RELEASE_CHANGES = {
   PreemptionPolicyNotDefaulted: 38,
   /** ClusterTrustBundles and PodCertificateRequests have a generation. */
   CertificateGenerations: 38,
-  /** The response to a binding or an eviction has the pod's resourceVersion. */
+  /** The Status of a deletion, a binding or an eviction has the object's resourceVersion. */
   ResourceVersionInSuccess: 38,
   /** The labels and annotations of a Binding are validated. */
   BindingMetadataValidated: [35, 36, 38],
@@ -177,6 +177,24 @@ export const RELEASE_CHANGES = {
   EmptyDeviceSelectorWarning: 38,
   /** An invalid shardSelector gets a 400, not a 500. */
   BadShardSelectorRejected: 38,
+  /** Rules that have stable validation tags have no hand-written twin. */
+  HandWrittenTwinsRemoved: 38,
+  /** A custom resource's string or list that is too short is TooShort or TooFew rather than Invalid. */
+  TooShortErrors: 38,
+  /** LimitRanger compares ratios exactly, counts pod-level huge pages, and skips a claim's unchanged requests. */
+  LimitRangerRevised: 38,
+  /** Pod-level resources exempt containers from a quota's requirements only for the resources they name. */
+  QuotaChecksPodLevelNames: 38,
+  /** enforce-mountable-secrets applies to every Secret that a pod refers to. */
+  AllSecretsMountable: 38,
+  /** Nodes declare DRAExtraNodeAllocatableResources instead of DRANodeAllocatableResources. */
+  ExtraResourcesDeclared: 38,
+  /** A new CompositePodGroup gets a finalizer, and templates may be five levels deep instead of four. */
+  CompositePodGroupBeta: 38,
+  /** An update of a ReplicationController warns of its new template, not the one it replaces. */
+  NewTemplateWarnings: 38,
+  /** A get with a malformed resourceVersion gets a 422, not a 400. */
+  BadGetVersionInvalid: 38,
   /** The storage health of a CSINode may be StorageHealthy or StorageHealthUnknown. */
   MoreStorageHealthStatuses: 38,
 } as const;

@@ -106,20 +106,21 @@ class Validation {
   }
 
   /** `isOld`: its errors would be ratcheted. */
-  #text({ limits, format, checkFormat }: SchemaNode, value: string, isOld: boolean): void {
+  #text(node: SchemaNode, value: string, isOld: boolean): void {
+    const { limits, format, checkFormat } = node;
     this.#matches++;
-    if (limits !== undefined && !isOld) this.#textLimits(limits, value);
+    if (limits !== undefined && !isOld) this.#textLimits(node, limits, value);
     if (checkFormat === undefined) return;
     this.#matches++;
     if (!checkFormat(value)) this.#wrongType(format, value);
   }
 
-  #textLimits({ minLength, maxLength, pattern }: ValueLimits, value: string): void {
+  #textLimits(node: SchemaNode, { minLength, maxLength, pattern }: ValueLimits, value: string): void {
     // Strings have as many characters as code units, or fewer.
     if (maxLength !== undefined && value.length > maxLength && [...value].length > maxLength) {
       this.#add(tooLong(this.#field(), maxLength), `${this.#name()} is longer than ${maxLength}`);
     } else if (minLength !== undefined && isShorter(value, minLength)) {
-      this.#invalid(value, `should be at least ${minLength} chars long`);
+      this.#tooShort(node, value, minLength);
     } else if (pattern !== undefined && !pattern.test(value)) {
       this.#invalid(value, `should match '${pattern.source}'`);
     }
@@ -185,7 +186,8 @@ class Validation {
     if (!isMultiple) this.#invalid(value, `should be a multiple of ${limitText(factor)}`);
   }
 
-  #list({ items, limits, listType, listMapKeys }: SchemaNode, value: JsonValue[], old?: JsonValue): void {
+  #list(node: SchemaNode, value: JsonValue[], old?: JsonValue): void {
+    const { items, limits, listType, listMapKeys } = node;
     this.#matches += 2;
     if (items !== undefined) {
       const find = listType === "map" && Array.isArray(old) ? itemFinder(old, listMapKeys) : undefined;
@@ -199,7 +201,7 @@ class Validation {
     if (limits === undefined) return;
     const { minItems, maxItems } = limits;
     if (minItems !== undefined && value.length < minItems) {
-      this.#invalid(value.length, `should have at least ${minItems} items`);
+      this.#tooShort(node, value.length, minItems);
     }
     if (maxItems !== undefined && value.length > maxItems) this.#tooMany(value.length, maxItems, "items");
   }
@@ -334,6 +336,20 @@ class Validation {
   #invalid(value: JsonValue, what: string): void {
     const message = `${this.#name()} in body ${what}`;
     this.#add(invalid(this.#field(), value, message), message);
+  }
+
+  /** `value` is a string, or the length of a list. */
+  #tooShort({ gates }: SchemaNode, value: string | number, min: number): void {
+    const isText = typeof value === "string";
+    const what = isText ? `should be at least ${min} chars long` : `should have at least ${min} items`;
+    if (!gates.hasChange("TooShortErrors")) {
+      this.#invalid(value, what);
+      return;
+    }
+    const detail = `must ${isText ? "be" : "have"} at least ${min} ${isText ? "character" : "item"}`;
+    const type = isText ? "TooShort" : "TooFew";
+    const error = { type, field: this.#field(), value, detail: detail + (min === 1 ? "" : "s") } as const;
+    this.#add(error, `${this.#name()} in body ${what}`);
   }
 
   #tooMany(count: number, max: number, what: string): void {

@@ -47,6 +47,9 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   }
   const uid = result.uid ?? object.decode().metadata.uid ?? "";
   const body = success(request.ref, request.name, uid) as unknown as JsonObject;
+  if (api.schema.gates.hasChange("ResourceVersionInSuccess")) {
+    body.metadata = { resourceVersion: String(object.revision) };
+  }
   api.representation.sendValue(exchange, status, STATUS_KIND, body, { ...media, form: "" });
 }
 

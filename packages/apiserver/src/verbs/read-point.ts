@@ -3,7 +3,7 @@
  * so it needs one of these permissions on the object's name as well as `get`.
  */
 import { type AccessAttributes, forbiddenRequest, impersonatedOn, type UserInfo } from "@quorate/auth";
-import { FieldSelector, type StatusError } from "@quorate/object";
+import { FieldSelector, goQuote, invalid, invalidObject, type StatusError } from "@quorate/object";
 import type { ReadPoint } from "@quorate/registry";
 import { parseReadPoint } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
@@ -12,6 +12,16 @@ const HINT = "asOf reads earlier revisions, which needs list or watch on this na
 
 /** Throws a 400 for bad parameters; rejects with a 403 where the user may not read the past. */
 export function readPointOf(request: ResourceRequest): ReadPoint | undefined | Promise<ReadPoint> {
+  const version = request.query.text1("resourceVersion");
+  if (
+    version !== "" &&
+    !/^\d+$/.test(version) &&
+    request.api.schema.gates.hasChange("BadGetVersionInvalid")
+  ) {
+    const why = `strconv.ParseUint: parsing ${goQuote(version)}: invalid syntax`;
+    const { group, resource } = request.resource;
+    throw invalidObject({ group, kind: resource }, request.name, [invalid("resourceVersion", version, why)]);
+  }
   const point = parseReadPoint(request.query);
   // A stale read injected by a test is not the client's request for the past.
   if (point?.resourceVersionMatch !== "Exact" || request.exchange.faults?.asOf !== undefined) return point;

@@ -168,9 +168,10 @@ export function validateWorkload(
   };
   validateNames(spec, "spec");
   eachComposite(spec, "spec", validateNames);
+  const depthMax = TEMPLATE_DEPTH_MAX + Number(gates.hasChange("CompositePodGroupBeta"));
   spec.compositePodGroupTemplates?.forEach((template, index) => {
-    if (!isDeeperThan(template, TEMPLATE_DEPTH_MAX - 1)) return;
-    const detail = `maximum template hierarchy depth is ${TEMPLATE_DEPTH_MAX}`;
+    if (!isDeeperThan(template, depthMax - 1)) return;
+    const detail = `maximum template hierarchy depth is ${depthMax}`;
     errors.invalid(`spec.compositePodGroupTemplates[${index}]`, template.compositePodGroupTemplates, detail);
   });
   const checksModes = gates.hasChange("DisruptionModesValidated");

@@ -1,5 +1,6 @@
 /** A device may map to node resources (CPU, memory) only on nodes whose kubelets account for that. */
 
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { badRequest, invalid, LabelSelector, textOf } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { Node, NodeSelectorRequirement, NodeSelectorTerm } from "@quorate/schema/api/core/v1";
@@ -7,7 +8,6 @@ import type { ResourceSliceSpec } from "@quorate/schema/api/resource/v1";
 import type { AdmissionRequest } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
 
-const FEATURE = "DRANodeAllocatableResources";
 const OPERATORS = {
   In: "in",
   NotIn: "notin",
@@ -18,7 +18,13 @@ const OPERATORS = {
 } as const;
 
 /** Throws a 403 if such a device of a valid ResourceSlice is on a node that does not declare the feature. */
-export async function requireNodeSupport(request: AdmissionRequest, objects: ObjectLookup): Promise<void> {
+export async function requireNodeSupport(
+  request: AdmissionRequest,
+  objects: ObjectLookup,
+  gates: FeatureGates,
+): Promise<void> {
+  const feature = `DRA${gates.hasChange("ExtraResourcesDeclared") ? "Extra" : ""}NodeAllocatableResources`;
+  const lacksFeature = (node: Node) => !node.status?.declaredFeatures?.includes(feature);
   const spec = request.object!.spec as ResourceSliceSpec;
   const devices = (spec.devices ?? []).filter(
     (device) => Object.keys(device.nodeAllocatableResources ?? {}).length > 0,
@@ -37,13 +43,9 @@ export async function requireNodeSupport(request: AdmissionRequest, objects: Obj
       node = unsupported.find((one) => terms?.some((matches) => matches(one)) ?? true);
     }
     if (node !== undefined && lacksFeature(node)) {
-      throw deny(request, `node "${node.metadata.name}" does not support ${FEATURE} feature`);
+      throw deny(request, `node "${node.metadata.name}" does not support ${feature} feature`);
     }
   }
-}
-
-function lacksFeature(node: Node): boolean {
-  return !node.status?.declaredFeatures?.includes(FEATURE);
 }
 
 /** An empty term matches no node. */

@@ -10,20 +10,36 @@ export interface Requirements {
 }
 
 /** The violations of min, max and maxLimitRequestRatio of `item`, resource by resource. */
-export function brokenLimits(item: JsonObject, type: string, requested: Requirements): string[] {
+export function brokenLimits(
+  item: JsonObject,
+  type: string,
+  requested: Requirements,
+  isExact: boolean,
+): string[] {
   return [
     ...each(item, "min", (name, bound) => belowMin(type, name, bound, requested)),
     ...each(item, "max", (name, bound) => aboveMax(type, name, bound, requested)),
-    ...each(item, "maxLimitRequestRatio", (name, bound) => aboveRatio(type, name, bound, requested)),
+    ...each(item, "maxLimitRequestRatio", (name, bound) =>
+      aboveRatio(type, name, bound, { ...requested, isExact }),
+    ),
   ];
 }
 
-/** Claims have requests alone: their max bounds those. */
-export function brokenRequests(item: JsonObject, type: string, requests: Resources): string[] {
+/** Claims have requests alone: their max bounds those. One that is as in `kept` is not checked. */
+export function brokenRequests(
+  item: JsonObject,
+  type: string,
+  requests: Resources,
+  kept: Resources,
+): string[] {
+  const isKept = (name: string) => requests.has(name) && kept.get(name)?.compare(requests.get(name)!) === 0;
   const requested: Requirements = { requests, limits: new Map() };
   return [
-    ...each(item, "min", (name, bound) => belowMin(type, name, bound, requested)),
+    ...each(item, "min", (name, bound) =>
+      isKept(name) ? undefined : belowMin(type, name, bound, requested),
+    ),
     ...each(item, "max", (name, bound) => {
+      if (isKept(name)) return undefined;
       const head = `maximum ${name} usage per ${type} is ${bound}`;
       const request = requests.get(name);
       if (request === undefined) return `${head}.  No request is specified`;
@@ -66,7 +82,7 @@ function aboveRatio(
   type: string,
   name: string,
   bound: Quantity,
-  requested: Requirements,
+  requested: Requirements & { readonly isExact: boolean },
 ): string | undefined {
   const head = `${name} max limit to request ratio per ${type} is ${bound}`;
   const request = requested.requests.get(name);
@@ -76,7 +92,10 @@ function aboveRatio(
   }
   if (limit === undefined || limit.sign === 0) return `${head}, but no limit is specified or limit is 0`;
   const ratio = Number(limit.milliValue()) / Number(request.milliValue());
-  // Compat: kube-apiserver rounds in the same way, which rejects a few ratios that equal the bound.
-  if (ratio * 1000 <= Number(bound.milliValue())) return undefined;
+  // Compat: earlier releases round in the same way, which rejects a few ratios that equal the bound.
+  const fits = requested.isExact
+    ? limit.milliValue() * 1000n <= bound.milliValue() * request.milliValue()
+    : ratio * 1000 <= Number(bound.milliValue());
+  if (fits) return undefined;
   return `${head}, but provided ratio is ${ratio.toFixed(6)}`;
 }

@@ -3,6 +3,7 @@
  * LimitRanges on pods and PersistentVolumeClaims.
  */
 
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { containerResources, type Half, type Resources, resourcesIn } from "@quorate/kinds";
 import {
   type JsonObject,
@@ -30,8 +31,10 @@ const HALVES: readonly (readonly [Half, string, string])[] = [
 export class LimitRanger implements AdmissionPlugin {
   readonly name = "LimitRanger";
   readonly #objects: ObjectLookup;
+  readonly #isRevised: boolean;
 
-  constructor(objects: ObjectLookup) {
+  constructor(objects: ObjectLookup, gates: FeatureGates) {
+    this.#isRevised = gates.hasChange("LimitRangerRevised");
     this.#objects = objects;
   }
 
@@ -56,7 +59,8 @@ export class LimitRanger implements AdmissionPlugin {
     const isClaim = request.resource.resource === CLAIMS;
     for (const range of await this.#rangesOf(request)) {
       const broken = objectsIn(range.spec, "limits").flatMap((item) => {
-        return isClaim ? brokenByClaim(request.object!, item) : brokenByPod(request.object!, item);
+        if (!isClaim) return brokenByPod(request.object!, item, this.#isRevised);
+        return brokenByClaim(request.object!, this.#isRevised ? request.oldObject : undefined, item);
       });
       if (broken.length === 0) continue;
       const texts = [...new Set(broken)];
@@ -111,11 +115,14 @@ function fillIn(container: JsonObject, items: readonly JsonObject[], what: strin
   return notes;
 }
 
-function brokenByPod(pod: KubernetesObject, item: JsonObject): string[] {
+function brokenByPod(pod: KubernetesObject, item: JsonObject, isRevised: boolean): string[] {
   const type = stringIn(item, "type");
   if (type === "Pod") {
-    const requested = { requests: podTotal(pod, "requests"), limits: podTotal(pod, "limits") };
-    return brokenLimits(item, type, requested);
+    const requested = {
+      requests: podTotal(pod, "requests", isRevised),
+      limits: podTotal(pod, "limits", isRevised),
+    };
+    return brokenLimits(item, type, requested, isRevised);
   }
   if (type !== "Container") return [];
   const containers = [...objectsIn(pod.spec, "containers"), ...objectsIn(pod.spec, "initContainers")];
@@ -124,23 +131,27 @@ function brokenByPod(pod: KubernetesObject, item: JsonObject): string[] {
       requests: resourcesIn(container, "requests"),
       limits: resourcesIn(container, "limits"),
     };
-    return brokenLimits(item, type, requested);
+    return brokenLimits(item, type, requested, isRevised);
   });
 }
 
-function brokenByClaim(claim: KubernetesObject, item: JsonObject): string[] {
+function brokenByClaim(
+  claim: KubernetesObject,
+  old: KubernetesObject | undefined,
+  item: JsonObject,
+): string[] {
   const type = stringIn(item, "type");
   return type === "PersistentVolumeClaim"
-    ? brokenRequests(item, type, resourcesIn(claim.spec, "requests"))
+    ? brokenRequests(item, type, resourcesIn(claim.spec, "requests"), resourcesIn(old?.spec, "requests"))
     : [];
 }
 
-/** Compat: pod-level CPU and memory replace the containers' total, but pod-level huge pages do not. */
-function podTotal(pod: KubernetesObject, half: Half): Resources {
+/** Compat: pod-level CPU and memory replace the containers' total, huge pages only if `withHugePages`. */
+function podTotal(pod: KubernetesObject, half: Half, withHugePages: boolean): Resources {
   const spec = pod.spec as PodSpec | undefined;
   const total = containerResources(spec, half);
   for (const [name, quantity] of resourcesIn(spec, half)) {
-    if (name === "cpu" || name === "memory") total.set(name, quantity);
+    if (name === "cpu" || name === "memory" || withHugePages) total.set(name, quantity);
   }
   return total;
 }

@@ -7,6 +7,7 @@
  */
 
 import { BoundedCache, type Clock } from "@quorate/base";
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import type { Resources } from "@quorate/kinds";
 import {
   hasField,
@@ -52,7 +53,15 @@ export class ResourceQuota implements AdmissionPlugin {
   readonly #chargedServices = new BoundedCache<string, true>(CHARGED_SERVICES_MAX);
 
   /** `limits`: resources that may be used only if a quota covers them. */
-  constructor(stores: ObjectStores, clock: Clock, limits: readonly LimitedResource[] = []) {
+  readonly #gates: FeatureGates;
+
+  constructor(
+    stores: ObjectStores,
+    clock: Clock,
+    limits: readonly LimitedResource[] = [],
+    gates = DEFAULT_FEATURE_GATES,
+  ) {
+    this.#gates = gates;
     this.#limits = limits;
     this.#charges = new QuotaCharges(stores, clock);
     this.#objects = new ObjectLookup(stores);
@@ -87,7 +96,7 @@ export class ResourceQuota implements AdmissionPlugin {
     for (const quota of quotas) {
       if (!isInScope(quota, object, isPod)) continue;
       const wanted = this.#growth(request, quota, usage, isPod);
-      if (isPod) requireSpecified(request, quota, object);
+      if (isPod) requireSpecified(request, quota, object, this.#gates);
       requireKnownUsage(request, quota, usage);
       if (wanted.size > 0) charges.set(quota.metadata.name!, wanted);
     }
@@ -129,13 +138,20 @@ function changesUse({ subresource, object, oldObject }: AdmissionRequest): boole
 }
 
 /** Throws a 403 if a container does not specify a resource that the quota limits. */
-function requireSpecified(request: AdmissionRequest, quota: KubernetesObject, pod: KubernetesObject): void {
-  if (Object.keys(objectIn(pod.spec, "resources")).length > 0) return;
+function requireSpecified(
+  request: AdmissionRequest,
+  quota: KubernetesObject,
+  pod: KubernetesObject,
+  gates: FeatureGates,
+): void {
+  const ofPod = objectIn(pod.spec, "resources");
+  if (Object.keys(ofPod).length > 0 && !gates.hasChange("QuotaChecksPodLevelNames")) return;
   const missing: string[] = [];
   for (const key of Object.keys(objectIn(quota.status, "hard")).sort()) {
     if (!REQUIRED.test(key)) continue;
     const half = key.startsWith("limits.") ? "limits" : "requests";
     const resource = key.slice(key.indexOf(".") + 1);
+    if (objectIn(ofPod, half)[resource] !== undefined) continue;
     const containers = [...objectsIn(pod.spec, "containers"), ...objectsIn(pod.spec, "initContainers")]
       .filter((item) => objectIn(objectIn(item, "resources"), half)[resource] === undefined)
       .map((item) => String(item.name))

@@ -2,7 +2,10 @@
  * The legacy enforce-mountable-secrets check: a service account with the annotation lets its pods use only
  * the secrets that it lists.
  */
-import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
+
+import { referencesOfPod } from "@quorate/auth";
+import type { FeatureGates } from "@quorate/base/feature-gates";
+import { goQuote, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionRequest } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
 import { containerSecrets, pullSecrets, type SecretUse, volumeSecrets } from "./pod-secrets.ts";
@@ -12,9 +15,18 @@ export function requireMountableSecrets(
   request: AdmissionRequest,
   pod: KubernetesObject,
   account: KubernetesObject,
+  gates: FeatureGates,
 ): void {
   const owner = account.metadata.name ?? "";
   const secrets = new Set(objectsIn(account, "secrets").map((secret) => stringIn(secret, "name")));
+  if (request.operation === "CREATE" && gates.hasChange("AllSecretsMountable")) {
+    const denied = referencesOfPod({ ...pod, spec: { ...pod.spec, imagePullSecrets: [] } })
+      .flatMap((reference) => /^secrets\/(.*)/s.exec(reference)?.[1] ?? [])
+      .filter((name) => !secrets.has(name));
+    const names = denied.sort().map(goQuote).join(" ");
+    const why = `because service account ${owner} does not reference them`;
+    if (names !== "") throw deny(request, `pod references secrets [${names}] which are not allowed ${why}`);
+  }
   for (const use of usesOf(request, pod)) {
     if (secrets.has(use.name)) continue;
     const what = use.where === "volume" ? "volume with" : `${use.where} referencing`;

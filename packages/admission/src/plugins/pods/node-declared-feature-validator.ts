@@ -37,10 +37,12 @@ function memorySize(volume: Volume | undefined): string | undefined {
 export class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   readonly name = "NodeDeclaredFeatureValidator";
   readonly #objects: ObjectLookup;
+  readonly #gates: FeatureGates;
   readonly #checksSlices: boolean;
 
   constructor(objects: ObjectLookup, gates: FeatureGates) {
     this.#objects = objects;
+    this.#gates = gates;
     this.#checksSlices = gates.isEnabled("DRANodeAllocatableResources");
   }
 
@@ -54,7 +56,7 @@ export class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   }
 
   validate(request: AdmissionRequest): void | Promise<void> {
-    if (request.resource.resource !== "pods") return requireNodeSupport(request, this.#objects);
+    if (request.resource.resource !== "pods") return requireNodeSupport(request, this.#objects, this.#gates);
     const [next, before] = [request.object!.spec, request.oldObject?.spec] as (PodSpec | undefined)[];
     if (!next?.nodeName || before === undefined) return;
     const needed = Object.keys(NEEDS).filter((feature) => NEEDS[feature]!(next, before));

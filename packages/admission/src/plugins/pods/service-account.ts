@@ -3,6 +3,7 @@
  * talk to the API, its token, the CA's certificate and the namespace are mounted into its containers.
  */
 import { type Clock, parseBool, type Random } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   fieldOf,
   type JsonObject,
@@ -34,8 +35,10 @@ export class ServiceAccount implements AdmissionPlugin {
   readonly #objects: ObjectLookup;
   readonly #clock: Clock;
   readonly #random: Random;
+  readonly #gates: FeatureGates;
 
-  constructor(objects: ObjectLookup, clock: Clock, random: Random) {
+  constructor(objects: ObjectLookup, clock: Clock, random: Random, gates: FeatureGates) {
+    this.#gates = gates;
     this.#objects = objects;
     this.#clock = clock;
     this.#random = random;
@@ -66,7 +69,7 @@ export class ServiceAccount implements AdmissionPlugin {
     if (listIn(spec, "imagePullSecrets").length === 0 && secrets.length > 0) {
       spec.imagePullSecrets = secrets.map((secret) => ({ name: stringIn(secret, "name") }));
     }
-    requireAllowedSecrets(request, account);
+    requireAllowedSecrets(request, account, this.#gates);
   }
 
   async validate(request: AdmissionRequest): Promise<void> {
@@ -80,7 +83,7 @@ export class ServiceAccount implements AdmissionPlugin {
       const path = `${request.namespace}/${pod.metadata.name ?? ""}`;
       throw deny(request, `no service account specified for pod ${path}`);
     }
-    requireAllowedSecrets(request, await this.#account(request, name));
+    requireAllowedSecrets(request, await this.#account(request, name), this.#gates);
   }
 
   async #account(request: AdmissionRequest, name: string): Promise<KubernetesObject> {
@@ -141,7 +144,11 @@ function tokenVolume(name: string): JsonObject {
   };
 }
 
-function requireAllowedSecrets(request: AdmissionRequest, account: KubernetesObject): void {
+function requireAllowedSecrets(
+  request: AdmissionRequest,
+  account: KubernetesObject,
+  gates: FeatureGates,
+): void {
   const enforced = account.metadata.annotations?.[ENFORCE_ANNOTATION] ?? "";
-  if (parseBool(enforced)) requireMountableSecrets(request, request.object!, account);
+  if (parseBool(enforced)) requireMountableSecrets(request, request.object!, account, gates);
 }

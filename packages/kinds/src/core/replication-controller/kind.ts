@@ -14,8 +14,11 @@ export const replicationControllerKind = defineKind<ReplicationController>({
   defaultPropagation: "Orphan",
   ...onCreateAndUpdate(validateReplicationController),
   validateStatus: validateReplicaSetStatus,
-  // Compat: on update kube-apiserver warns of the template that is being replaced.
-  warnings: (object, current) => workloadWarnings({ ...object, spec: (current ?? object).spec }, current),
+  // Compat: on update earlier releases warn of the template that is being replaced.
+  warnings: (object, current, { gates }) => {
+    const { spec } = gates.hasChange("NewTemplateWarnings") ? object : (current ?? object);
+    return workloadWarnings({ ...object, spec }, current);
+  },
   columns: REPLICA_COLUMNS,
   cells: (object, nowMs) => [...replicaCells(object, nowMs), formatLabels(object.spec.selector ?? {})],
 });

@@ -58,7 +58,9 @@ export class DeclarativeStrategy extends RuleStrategy {
       return validation.errors.list;
     });
     if (declared.length === 0) return handWritten;
-    const replaced = new Set(betaErrors.map(identityOf));
+    const replaced = new Set(
+      (gates.hasChange("HandWrittenTwinsRemoved") ? declared : betaErrors).map(identityOf),
+    );
     return handWritten.filter((error) => !replaced.has(identityOf(error))).concat(declared);
   }
 }
