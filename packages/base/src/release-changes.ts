@@ -181,7 +181,7 @@ export const RELEASE_CHANGES = {
   HandWrittenTwinsRemoved: 38,
   /** A custom resource's string or list that is too short is TooShort or TooFew rather than Invalid. */
   TooShortErrors: 38,
-  /** LimitRanger compares ratios exactly, counts pod-level huge pages, and skips a claim's unchanged requests. */
+  /** LimitRanger has exact ratios, counts pod-level huge pages, and skips a claim's unchanged requests. */
   LimitRangerRevised: 38,
   /** Pod-level resources exempt containers from a quota's requirements only for the resources they name. */
   QuotaChecksPodLevelNames: 38,
