@@ -8,6 +8,20 @@ const LICENCE_FILE = /^(licen[cs]e|copying|notice)([.-].*)?$/i;
 /** Stands between two notices. */
 export const SEPARATOR = `\n${"-".repeat(100)}\n`;
 
+/** What the `generated` folders of the packages are made from. */
+const GENERATED_FROM = [
+  `Kubernetes (Apache-2.0)
+
+Copyright The Kubernetes Authors. The API types, their descriptions and validation tags, the feature gates
+and the default roles are generated from its sources. The licence's text is in LICENSE.
+`,
+  `etcd (Apache-2.0)
+
+Copyright The etcd Authors. The messages of the etcd API are generated from its protobuf definitions.
+The licence's text is in LICENSE.
+`,
+];
+
 /** The folder of the library that a module belongs to; undefined for the project's own. */
 function libraryOf(moduleId) {
   if (!moduleId.includes(IN_LIBRARY)) return undefined;
@@ -38,5 +52,5 @@ export function noticesOf(moduleIds) {
   const folders = new Set(moduleIds.map(libraryOf).filter((folder) => folder !== undefined));
   const notices = [...folders].map(noticeOf).sort((a, b) => a.name.localeCompare(b.name));
   const head = "Quorate contains code of these libraries, under their own licences.\n";
-  return [head, ...notices.map(({ text }) => text)].join(SEPARATOR);
+  return [head, ...notices.map(({ text }) => text), ...GENERATED_FROM].join(SEPARATOR);
 }

@@ -99,8 +99,8 @@ releaseTest("kube-apiserver and etcd take the flags of their namesakes", async (
   t.deepEqual(await writeAndRead("api/kubeconfig"), { from: "the archive" });
 });
 
-releaseTest("the notices cover Node, and bundled and native libraries", async (t) => {
+releaseTest("the notices cover Node, libraries, and the sources of generated code", async (t) => {
   const notices = await readFile(join(root, "THIRD-PARTY-NOTICES.txt"), "utf8");
-  for (const name of ["Node.js", "commander", "classic-level", "LevelDB,"])
+  for (const name of ["Node.js", "commander", "classic-level", "LevelDB,", "Kubernetes", "etcd"])
     t.true(notices.includes(`\n${name} `), name);
 });
