@@ -11,7 +11,7 @@ import { copyFiles, makeLayer } from "./images/layer.ts";
 import { type Image, type Images, startRegistry } from "./images/registry.ts";
 import { imageSources, testImages } from "./images/test-images.ts";
 import { hostOf, KubeadmNode } from "./kubeadm/kubeadm-node.ts";
-import { moveAndBack, newCluster } from "./kubeadm/scenarios.ts";
+import { failures, moveAndBack, newCluster } from "./kubeadm/scenarios.ts";
 import { note } from "./rig/command.ts";
 import { type ProgramName, programsIn } from "./rig/go-programs.ts";
 import { startLoadBalancer } from "./rig/load-balancer.ts";
@@ -103,8 +103,8 @@ async function inSandbox(): Promise<number> {
   };
   const nodes = await Promise.all(numbers.map((number) => KubeadmNode.start(number, settings)));
   await (isMove ? moveAndBack : newCluster)(nodes);
-  note("passed");
-  return 0;
+  note(failures.length === 0 ? "passed" : `${failures.length} checks failed`);
+  return failures.length === 0 ? 0 : 1;
 }
 
 try {

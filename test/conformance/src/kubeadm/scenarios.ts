@@ -1,5 +1,6 @@
 /** The order of the page's steps, and what must hold after each. */
 import { deepStrictEqual, strictEqual } from "node:assert";
+import { messageOf } from "@quorate/base";
 import { note } from "../rig/command.ts";
 import { type KubeadmNode, RIG_CONFIGURATION } from "./kubeadm-node.ts";
 import { Workload } from "./workload.ts";
@@ -8,6 +9,16 @@ import { Workload } from "./workload.ts";
 const TIMEOUTS = "timeouts: {kubernetesAPICall: 5m, controlPlaneComponentHealthCheck: 8m}";
 
 type Nodes = readonly KubeadmNode[];
+
+/** The checks that have failed. They don't end a scenario, whose later steps are slow to reach again. */
+export const failures: string[] = [];
+
+async function check(checking: Promise<void>): Promise<void> {
+  await checking.catch((error: unknown) => {
+    failures.push(messageOf(error));
+    note(`FAILED: ${messageOf(error)}`);
+  });
+}
 
 async function onAll(nodes: Nodes, step: string): Promise<void> {
   note(`${step} on ${nodes.map(({ machine }) => machine.name).join(", ")}`);
@@ -48,7 +59,7 @@ async function upgrade(nodes: Nodes, workload: Workload): Promise<void> {
     const pods = "-n kube-system pod/{etcd,kube-apiserver}-$NODE_NAME";
     const images = await node.shell(`kubectl get ${pods} -o jsonpath={.items[*].spec.containers[0].image}`);
     strictEqual(images, `localhost/quorate/etcd:${NEXT} localhost/quorate/kube-apiserver:${NEXT}`);
-    await workload.verify(node, `upgraded-${node.machine.name}`);
+    await check(workload.verify(node, `upgraded-${node.machine.name}`));
   }
 }
 
@@ -58,14 +69,14 @@ export async function newCluster(nodes: Nodes): Promise<void> {
   await onAll(nodes, "patches");
   const workload = await createCluster(nodes);
   await requireServers(nodes, true);
-  await workload.exercise(nodes.at(-1)!, "new");
-  await workload.verify(nodes.at(-1)!, "new");
+  await check(workload.exercise(nodes.at(-1)!, "new"));
+  await check(workload.verify(nodes.at(-1)!, "new"));
   await upgrade(nodes, workload);
   if (nodes.length === 1) return;
   await onAll(nodes.slice(-1), "reset");
   const others = nodes.slice(0, -1).map(({ machine }) => machine.name);
   deepStrictEqual(await nodes[0]!.members(), others);
-  await workload.verify(nodes[0]!, "reset");
+  await check(workload.verify(nodes[0]!, "reset"));
 }
 
 /** kubeadm creates a cluster on kube-apiserver and etcd, which is moved to Quorate and back. */
@@ -76,18 +87,18 @@ export async function moveAndBack(nodes: Nodes): Promise<void> {
   for (const step of ["install", "patches", "check"]) await onAll(nodes, step);
   for (const node of nodes) {
     await onAll([node], "move-apiserver");
-    await workload.verify(node, `moved-${node.machine.name}`);
+    await check(workload.verify(node, `moved-${node.machine.name}`));
   }
   for (const step of ["stop-etcd", "start-store"]) await onAll(nodes, step);
   await requireServers(nodes, true);
-  await workload.exercise(first, "on-quorate");
-  await workload.verify(first, "moved-store");
+  await check(workload.exercise(first, "on-quorate"));
+  await check(workload.verify(first, "moved-store"));
   note("moved to Quorate");
 
   await onAll(nodes, "stop-apiserver");
   await onAll([first], "snapshot");
   for (const step of ["restore", "start-originals"]) await onAll(nodes, step);
   await requireServers(nodes, false);
-  await workload.exercise(first, "back");
-  await workload.verify(first, "moved-back");
+  await check(workload.exercise(first, "back"));
+  await check(workload.verify(first, "moved-back"));
 }
