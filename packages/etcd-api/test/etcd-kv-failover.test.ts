@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import type { CallOptions, Change, Kv, RangePiece } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
-import { type EtcdKvClientOptions, openEtcdKv, startEtcdApi } from "../src/index.ts";
+import { EtcdAdminClient, type EtcdKvClientOptions, openEtcdKv, startEtcdApi } from "../src/index.ts";
 import { CuttableProxy } from "./cuttable-proxy.ts";
 import { findEtcd, startEtcdCluster } from "./etcd-process.ts";
 import { localBackend } from "./local-backend.ts";
@@ -317,4 +317,13 @@ test("a streamed range comes whole, is rejected as a range is, and ends early wh
     t.false(isLast);
     first.cut();
   }
+});
+
+test("an operator's command waits for a member that is too busy for the first connect timeout", async (t) => {
+  const { first } = await twoWays(t);
+  const admin = new EtcdAdminClient({ endpoints: [first.url], timeoutMs: 60_000 });
+  t.teardown(() => admin.close());
+  first.freeze();
+  setTimeout(() => first.thaw(), 3_500);
+  t.is((await admin.memberList()).length, 1);
 });

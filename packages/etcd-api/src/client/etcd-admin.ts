@@ -110,25 +110,29 @@ export class EtcdAdminClient {
   }
 
   async #any(): Promise<EtcdConnection> {
-    const reasons: string[] = [];
-    for (const endpoint of this.#options.endpoints) {
-      try {
-        return await this.#connect(endpoint);
-      } catch (error) {
-        reasons.push(messageOf(error));
+    const reasons = new Map<string, string>();
+    // The first round passes over a dead member quickly; the second waits for a busy one.
+    for (const connectTimeoutMs of [CONNECT_TIMEOUT_MS, this.#bounds.timeoutMs]) {
+      for (const endpoint of this.#options.endpoints) {
+        try {
+          return await this.#connect(endpoint, connectTimeoutMs);
+        } catch (error) {
+          this.#connections.delete(endpoint);
+          reasons.set(endpoint, messageOf(error));
+        }
       }
     }
-    throw new CodedError("UNAVAILABLE", `no endpoint responds: ${reasons.join("; ")}`);
+    throw new CodedError("UNAVAILABLE", `no endpoint responds: ${[...reasons.values()].join("; ")}`);
   }
 
-  #connect(endpoint: string): Promise<EtcdConnection> {
+  #connect(endpoint: string, connectTimeoutMs = CONNECT_TIMEOUT_MS): Promise<EtcdConnection> {
     const known = this.#connections.get(endpoint);
     if (known) return known;
     const { tls } = this.#options;
     const connection = EtcdConnection.open(parseEndpoint(endpoint, tls !== undefined), {
       clock: new SystemClock(),
       tls,
-      connectTimeoutMs: CONNECT_TIMEOUT_MS,
+      connectTimeoutMs,
       keepAliveMs: TIMEOUT_MS,
       keepAliveTimeoutMs: TIMEOUT_MS,
     });
