@@ -1,5 +1,5 @@
 /** Validation of StorageVersionMigrations. */
-import { checkDns1035Label, checkDns1123Subdomain, type FieldError } from "@quorate/object";
+import { checkDns1035Label, checkDns1123Subdomain, type FieldError, semanticEqual } from "@quorate/object";
 import { FieldErrors, IMMUTABLE } from "@quorate/schema";
 import type { StorageVersionMigration } from "@quorate/schema/api/storagemigration/v1";
 import { type Gated, type StatusValidator, validateConditions } from "../generic/validation.ts";
@@ -48,7 +48,10 @@ export const validateMigrationStatus: StatusValidator<StorageVersionMigration> =
   const { resourceVersion: version = "", conditions = null } = next.status;
   const before = current.status.resourceVersion;
   const at = "status.resourceVersion";
-  const isChecked = version !== "" || context.gates.hasChange("MigrationVersionRequired");
+  // Not for an unchanged status: an error that the stored object has too would be only a warning.
+  const isRequired =
+    context.gates.hasChange("MigrationVersionRequired") && !semanticEqual(next.status, current.status);
+  const isChecked = version !== "" || isRequired;
   if (isChecked && !/^[1-9]\d*$/.test(version)) {
     errors.invalid(at, version, `resource version is not well formed: ${version}`);
   }

@@ -225,7 +225,8 @@ export function validateTolerations(
     else if (operator === "Exists" && value) {
       errors.invalid(`${at}.value`, value, "must be empty for operator `Exists`");
     }
-    if (!toleration.effect && requiresEffect(errors)) {
+    // Claim templates have no declarative validation in that release.
+    if (!toleration.effect && requiresEffect(errors) && !field.startsWith("spec.spec.")) {
       errors.notSupported(`${at}.effect`, "", effectsOf(errors));
     } else errors.oneOf(toleration, "effect", at, effectsOf(errors), { optional: true });
   });

@@ -87,26 +87,33 @@ function validateNodeAllocatable(status: PodStatus, spec: PodSpec, errors: Field
   const validateAmount = (amount: string | null | undefined, at: string) => {
     if (amount?.startsWith("-")) errors.invalid(at, amount, "must be non-negative");
   };
-  status.nodeAllocatableResourceClaimStatuses?.forEach(
-    ({ resourceClaimName: claim, mapping, overhead }, index) => {
-      if (claim === "") return;
-      const field = `status.nodeAllocatableResourceClaimStatuses[${index}]`;
-      if (!known.has(claim))
-        errors.invalid(`${field}.resourceClaimName`, claim, "no mapping found in pod reference");
-      mapping?.forEach(({ name, quantity }, position) => {
-        validateName(name, `${field}.mapping[${position}]`);
-        validateAmount(quantity, `${field}.mapping[${position}].quantity`);
-      });
-      overhead?.forEach(({ name, perPod, perContainer }, position) => {
-        const at = `${field}.overhead[${position}]`;
-        validateName(name, at);
-        if (!perPod && !perContainer)
-          errors.invalid(at, "", "at least one of perPod or perContainer must be set");
-        validateAmount(perPod, `${at}.perPod`);
-        validateAmount(perContainer, `${at}.perContainer`);
-      });
-    },
-  );
+  status.nodeAllocatableResourceClaimStatuses?.forEach((entry, index) => {
+    const { resourceClaimName: claim, mapping, overhead } = entry;
+    const field = `status.nodeAllocatableResourceClaimStatuses[${index}]`;
+    // 1.36 has `resources` instead of `mapping` and `overhead`, and no tags for what is required.
+    if ("resources" in entry) {
+      const amounts = Object.entries((entry.resources ?? {}) as Record<string, string>);
+      const given = { resourceClaimName: claim, containers: entry.containers, resources: amounts };
+      for (const [key, value] of Object.entries(given)) {
+        if (!value?.length) errors.required(`${field}.${key}`, "must not be empty");
+      }
+      for (const [name, amount] of amounts) validateAmount(amount, `${field}.resources[${name}]`);
+    } else if (claim === "") return;
+    if (!known.has(claim))
+      errors.invalid(`${field}.resourceClaimName`, claim, "no mapping found in pod reference");
+    mapping?.forEach(({ name, quantity }, position) => {
+      validateName(name, `${field}.mapping[${position}]`);
+      validateAmount(quantity, `${field}.mapping[${position}].quantity`);
+    });
+    overhead?.forEach(({ name, perPod, perContainer }, position) => {
+      const at = `${field}.overhead[${position}]`;
+      validateName(name, at);
+      if (!perPod && !perContainer)
+        errors.invalid(at, "", "at least one of perPod or perContainer must be set");
+      validateAmount(perPod, `${at}.perPod`);
+      validateAmount(perContainer, `${at}.perContainer`);
+    });
+  });
 }
 
 /** By container name, the `claim:` names that its status may list. */
