@@ -62,16 +62,12 @@ test("a client must relist also where the target was ahead, and is not sent its 
   await t.throwsAsync(target.range({ ...ALL, revision: sourceRevision + 1 }), { code: "COMPACTED" });
 });
 
-test("a target too far behind is rejected and left as it was, unless lower revisions are allowed", async (t) => {
+test("the report shows that a target was too far behind to be advanced", async (t) => {
   const { source, target } = await stores(t);
   for (let round = 0; round < 60; round++) await fill(source, 2);
   const options = { source, target, prefix: "", replace: false, revisionGapMax: 100 };
-  for (const replace of [false, true]) {
-    const message = /revision 121 and the target at 1,.*--allow-lower-revisions/;
-    await t.throwsAsync(copyKeySpace({ ...options, replace }), { code: "COPY_REVISION_GAP", message });
-  }
-  t.is(await target.barrier(), 1);
-  t.true((await copyKeySpace({ ...options, allowsLowerRevisions: true })).targetRevision < 121);
+  const { sourceRevision, targetRevision } = await copyKeySpace(options);
+  t.true(sourceRevision === 121 && targetRevision < 121);
   t.deepEqual(await contents(target), await contents(source));
 });
 

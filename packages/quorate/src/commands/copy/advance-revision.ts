@@ -2,7 +2,7 @@
  * Moves the revision of a copy's target past the source's, so that no client sees a revision go back. etcd's
  * API can only do that by writes, one a revision, which limits the gap that can be closed.
  */
-import { CodedError, hasCode } from "@quorate/base";
+import { hasCode } from "@quorate/base";
 import type { Kv, Revision } from "@quorate/mvcc";
 import { isPassing } from "./batch-writer.ts";
 
@@ -17,19 +17,6 @@ export interface AdvanceOptions {
   readonly gapMax: number;
   readonly signal: AbortSignal | undefined;
   readonly progress: (done: number, total: number) => void;
-}
-
-/** Rejects with COPY_REVISION_GAP if `advanceRevision` would leave the target behind. Writes nothing. */
-export async function checkRevisionGap(target: Kv, { revision, gapMax }: AdvanceOptions): Promise<void> {
-  const start = await target.barrier();
-  if (revision - start <= gapMax) return;
-  throw new CodedError(
-    "COPY_REVISION_GAP",
-    `the source is at revision ${revision} and the target at ${start}, more than --max-revision-gap ` +
-      `(${gapMax}) behind: resource versions would go back, and watches would miss changes without an ` +
-      "error. Move the data by `snapshot save` and `restore`, raise --max-revision-gap, or give " +
-      "--allow-lower-revisions and restart every client",
-  );
 }
 
 /** Does nothing if the target is there already, or too far behind. */

@@ -20,7 +20,6 @@ export interface CopyFlags {
   readonly prefix: string;
   readonly replace: boolean;
   readonly maxRevisionGap: number;
-  readonly allowLowerRevisions: boolean;
   readonly output: string;
 }
 
@@ -50,11 +49,6 @@ export function addCopyFlags(command: Command, direction: CopyDirection): Comman
       `advance the revision of ${into} to the source's, a write each, if it is at most this far behind`,
       integer(0),
       REVISION_GAP_MAX,
-    )
-    .option(
-      "--allow-lower-revisions",
-      `copy even if ${into} is further behind; then every client that watches must be restarted`,
-      false,
     )
     .option("-o, --output <form>", "json or text", oneOf("json", "text"), "text")
     .allowExcessArguments(false);
@@ -115,7 +109,6 @@ export async function runCopy(flags: CopyFlags, direction: CopyDirection): Promi
       prefix,
       replace,
       revisionGapMax,
-      allowsLowerRevisions: flags.allowLowerRevisions,
       signal,
       progress: meter.show,
     });
@@ -147,10 +140,13 @@ function text(report: CopyReport): string {
 
 /** The two cases in which a client has seen a revision that the target lacks. */
 function* warnings({ sourceRevision, sourceRevisionAtEnd = sourceRevision, targetRevision }: CopyReport) {
-  if (targetRevision < sourceRevision)
-    yield "revisions go back. Restart every client that watches, kubelets and controllers included.";
+  if (targetRevision < sourceRevision) {
+    yield "Revisions go back, since the target was more than --max-revision-gap behind: a resumed watch " +
+      "would miss changes without an error. Before clients use it, save a snapshot of it and restore that " +
+      "with --bump-revision, or restart everything that watches.";
+  }
   if (sourceRevisionAtEnd > sourceRevision) {
-    yield `the source has gone on to revision ${sourceRevisionAtEnd}, and its writes since ` +
+    yield `The source has gone on to revision ${sourceRevisionAtEnd}, and its writes since ` +
       `${sourceRevision} are not in the copy. To move clients, stop its writers and repeat with --replace.`;
   }
 }

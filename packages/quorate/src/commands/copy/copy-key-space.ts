@@ -6,13 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError, compareBytes, hasCode, SystemClock } from "@quorate/base";
 import type { KeyValue, Kv, Revision } from "@quorate/mvcc";
 import { type CopyMark, type FoundMark, MARK_KEY, readMark } from "@quorate/server/copy-mark";
-import {
-  type AdvanceOptions,
-  advanceRevision,
-  checkRevisionGap,
-  dropHistory,
-  REVISION_GAP_MAX,
-} from "./advance-revision.ts";
+import { advanceRevision, dropHistory, REVISION_GAP_MAX } from "./advance-revision.ts";
 import { BatchWriter } from "./batch-writer.ts";
 import { ContentDigest, type ContentSummary } from "./content-digest.ts";
 import { keyPages, rangeOf } from "./key-pages.ts";
@@ -28,8 +22,6 @@ export interface CopyOptions {
   readonly replace: boolean;
   /** How far the target's revision may be advanced to reach the source's. */
   readonly revisionGapMax?: number;
-  /** Copy also into a target that is further behind. */
-  readonly allowsLowerRevisions?: boolean;
   readonly signal?: AbortSignal;
   readonly progress?: (progress: CopyProgress) => void;
   readonly clock?: Clock;
@@ -63,22 +55,15 @@ const SETTLE_MS = 500;
 const NO_LEASE = { id: 0n, isNew: false };
 
 /**
- * Copies, then compares. Rejects before any write with TARGET_NOT_EMPTY, COPY_OF_ANOTHER or
- * COPY_REVISION_GAP; later with COPY_SOURCE_COMPACTED or COPY_DIFFERS; or with COPY_DISTURBED or what the
- * stores reject with, after which the same call resumes the copy.
+ * Copies, then compares. Rejects before any write with TARGET_NOT_EMPTY or COPY_OF_ANOTHER; later with
+ * COPY_SOURCE_COMPACTED or COPY_DIFFERS; or with COPY_DISTURBED or what the stores reject with, after which
+ * the same call resumes the copy.
  */
 export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   const { source, target, prefix, replace } = options;
   const { header } = await source.range({ ...rangeOf(prefix), limit: 1, countOnly: true });
   const sourceCluster = header.clusterId.toString(16);
   const found = replace ? await overrideMark(target) : await findOwnMark(target, sourceCluster, prefix);
-  const advance: AdvanceOptions = {
-    revision: header.revision,
-    gapMax: options.revisionGapMax ?? REVISION_GAP_MAX,
-    signal: options.signal,
-    progress: (keys, total) => options.progress?.({ phase: "advancing", keys, total, bytes: 0 }),
-  };
-  if (!options.allowsLowerRevisions) await checkRevisionGap(target, advance);
   const isResumed = found.mark !== undefined;
   const mark: CopyMark = found.mark ?? {
     sourceCluster,
@@ -97,7 +82,12 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
       await writer.markDeleted();
     }
     // Safety: before the keys, so that each gets a revision that no client has seen in the source.
-    await advanceRevision(target, advance);
+    await advanceRevision(target, {
+      revision: header.revision,
+      gapMax: options.revisionGapMax ?? REVISION_GAP_MAX,
+      signal: options.signal,
+      progress: (keys, total) => options.progress?.({ phase: "advancing", keys, total, bytes: 0 }),
+    });
     const { copied, expiredKeys } = await copyAll(options, mark, writer, leases);
     const targetRevision = await verify(options, copied);
     leases.checkKept();
