@@ -22,7 +22,7 @@ test("a name that no controller has is rejected with the names that there are", 
   t.is((error as { code?: string }).code, "BAD_FLAGS");
 });
 
-test("controllers pause while kube-controller-manager renews its Lease, whatever its clock says", async (t) => {
+test("controllers pause while kube-controller-manager renews its Lease, by any clock", async (t) => {
   const plane = await controlPlane(t);
   const leases = plane.store("coordination.k8s.io", "leases");
   const metadata = { name: "kube-controller-manager", namespace: "kube-system" };

@@ -1,7 +1,7 @@
 /**
- * Node's TLS gives a connection a read buffer of 64 KiB for good, unless the first bytes have been read before
- * it takes over: then the buffer grows by need, in pieces of 16 KiB. That is slower for large uploads, so only
- * a server with many connections does it.
+ * Node's TLS gives a connection a read buffer of 64 KiB for good, unless the first bytes have been read
+ * before it takes over: then the buffer grows by need, in pieces of 16 KiB. That is slower for large uploads,
+ * so only a server with many connections does it.
  */
 import type { Server } from "node:https";
 import type { Socket } from "node:net";

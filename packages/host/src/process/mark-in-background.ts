@@ -1,6 +1,6 @@
 /**
- * Leaves the marking of a large heap to V8's helper threads. V8 wants every marking done in half a second, and
- * makes the main thread work off what is late: with the heap of 5,000 kubelets no request is served for a
+ * Leaves the marking of a large heap to V8's helper threads. V8 wants every marking done in half a second,
+ * and makes the main thread work off what is late: with the heap of 5,000 kubelets no request is served for a
  * second or two.
  */
 import { readdirSync, readFileSync } from "node:fs";

@@ -58,7 +58,7 @@ export function tuneEngineForLoading(): void {
   };
 }
 
-/** Safety: V8 limits heap and buffers together to twice the heap's limit, and collects all the time near it. */
+/** Safety: V8 limits heap and buffers together to twice the heap's limit, and collects nonstop near it. */
 function canCountBuffers({ used_heap_size, external_memory, heap_size_limit }: HeapInfo): boolean {
   return used_heap_size + external_memory < heap_size_limit;
 }

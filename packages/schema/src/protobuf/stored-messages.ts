@@ -7,7 +7,7 @@
 import { BoundedCache, type BytePool } from "@quorate/base";
 import type { GroupVersionKind, JsonObject, JsonValue, KubernetesObject } from "@quorate/object";
 import { type Resolve, STRUCT } from "../decode/type-plan.ts";
-import { type FieldMask, maskType } from "../field-mask.ts";
+import type { FieldMask } from "../field-mask.ts";
 import type { TypeTable } from "../kind.ts";
 import { apiVersionOf, type SchemaRegistry } from "../schema-registry.ts";
 import { BackwardWriter } from "./backward-writer.ts";
@@ -16,6 +16,7 @@ import { writeStruct } from "./encode-message.ts";
 import { envelopeNames, writeVarint } from "./envelope.ts";
 import { ForwardReader } from "./forward-reader.ts";
 import { shallowCopy } from "./lazy-fields.ts";
+import { maskType } from "./mask-type.ts";
 import { messageJson } from "./message-json.ts";
 import { type ProtoField, type ProtoPlan, protoPlanOf } from "./proto-plan.ts";
 

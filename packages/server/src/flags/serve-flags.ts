@@ -271,7 +271,8 @@ const EXTERNAL_FLAGS: readonly FlagRow[] = [
 const CONTROLLER_FLAGS: readonly FlagRow[] = [
   [
     "--controllers <names>",
-    `controllers to run; * for all, -name disables one; those not named pause beside a kube-controller-manager: ${CONTROLLER_NAMES.join(", ")}`,
+    "controllers to run; * for all, -name disables one; those not named pause beside a " +
+      `kube-controller-manager: ${CONTROLLER_NAMES.join(", ")}`,
     list,
     ["*"],
   ],

@@ -31,7 +31,7 @@ export class Traffic {
     return traffic;
   }
 
-  /** Throws if a write is lost or a resource version went back. Prints the longest gap since the last call. */
+  /** Throws if a write is lost or a resource version went back. Prints the longest new gap. */
   async verify(): Promise<void> {
     const before = this.#acknowledged.length;
     await waitFor("a write through the load balancer", () => this.#acknowledged.length > before);
