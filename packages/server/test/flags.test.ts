@@ -7,6 +7,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
 import { checkServeArgs } from "../src/flags/check-serve-args.ts";
 import { ownAddresses } from "../src/flags/default-route.ts";
+import { readRelease } from "../src/flags/effective-version.ts";
 import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
 import { kubeletSettingsOf } from "../src/flags/kubelet-flags.ts";
 import { readApiServerSettings } from "../src/flags/read-api-server-settings.ts";
@@ -232,4 +233,15 @@ test("the address of the default route's interface comes first", (t) => {
   t.deepEqual(ownAddresses("IPv4", interfaces, tables), ["10.9.0.5", "10.8.0.5", "fd00::5", "172.17.0.1"]);
   t.is(ownAddresses("IPv6", interfaces, tables)[0], "fd00::5");
   t.is(ownAddresses("IPv4", interfaces, { IPv4: "", IPv6: "" })[0], "172.17.0.1");
+});
+
+test("a release can be given as a server's gitVersion", (t) => {
+  const given = ["1.35.x", "v1.38.0-rc.0", "v1.35.4-gke.100", "v1.36.8+quorate.0.1.0"];
+  t.deepEqual(
+    given.map((text) => readRelease(text)),
+    [35, 38, 35, 36],
+  );
+  for (const text of ["1.34.0-1.37.0", "1.35.4-", "v1.33.0-rc.0"]) {
+    t.throws(() => readRelease(text), { message: /is not supported: use one of/ });
+  }
 });

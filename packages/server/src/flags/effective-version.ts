@@ -19,10 +19,13 @@ export interface VersionFlags {
 
 /**
  * The minor version of a release that is given as `1.35`, `v1.35`, `1.35.x` or with any patch version, as
- * envtest and kind write it. Throws BAD_FLAGS, naming `option`, for one that is not served.
+ * envtest and kind write it, or as a server's gitVersion, such as `v1.38.0-rc.0`. Throws BAD_FLAGS, naming
+ * `option`, for one that is not served.
  */
 export function readRelease(text: string, option = "--kubernetes-version"): number {
-  const minor = Number(/^v?1\.(\d+)(?:\.(?:x|\d+))?$/.exec(String(text).trim())?.[1]);
+  const minor = Number(
+    /^v?1\.(\d+)(?:\.(?:x|\d+(?:(?:-[a-z]|\+)[\w.+-]+)?))?$/.exec(String(text).trim())?.[1],
+  );
   if (RELEASE_MINORS.includes(minor)) return minor;
   const known = RELEASE_MINORS.map((one) => versionText(one) + (isPreview(one) ? " (preview)" : "")).join(
     ", ",
