@@ -3,7 +3,7 @@
  * on Alpine; these are on Debian's libraries with BusyBox, and each has one version for all its tags.
  */
 import { existsSync } from "node:fs";
-import { chmod, mkdir, symlink } from "node:fs/promises";
+import { chmod, mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { cached } from "../rig/cache.ts";
 import { run } from "../rig/command.ts";
@@ -26,6 +26,17 @@ nogroup:x:65534:
 `,
   "/etc/nsswitch.conf": "hosts: files dns\n",
 };
+
+/**
+ * Tests expect the error messages of BusyBox's shell, and that it passes on variables with names like
+ * `data-1`, as upstream's 1.37 does. Debian's 1.35 drops those, so bash takes over where there are any.
+ */
+const SHELL = `#!/bin/bash
+while read -rd '' variable; do
+  [[ $variable =~ ^[A-Za-z_][A-Za-z0-9_]*= ]] || exec -a "$0" /bin/bash "$@"
+done < /proc/self/environ
+exec -a "$0" /bin/busybox "$@"
+`;
 
 const NGINX_FILES = {
   "/etc/nginx/nginx.conf": `daemon off;
@@ -90,8 +101,8 @@ export async function testImages(directory: string, programs: Programs): Promise
   const pause = layer((root) => copyFiles(root, { "/pause": sources.pause }));
   const busybox = layer(async (root) => {
     await fillBase(root, sources.busybox);
-    // The shell of Debian's BusyBox 1.35 drops environment variables with names like `data-1`.
-    await run(["ln", "-sf", "bash", join(root, "bin/sh")]);
+    await rm(join(root, "bin/sh"));
+    await writeFile(join(root, "bin/sh"), SHELL, { mode: 0o755 });
   });
   const tools = layer((root) => fillBase(root, sources.tools));
   const nginx = layer((root) => writeFiles(root, NGINX_FILES));
