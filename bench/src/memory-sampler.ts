@@ -9,10 +9,11 @@ export class MemorySampler {
   readonly #timer: NodeJS.Timeout;
   #peakBytes = 0;
 
-  constructor(pids: readonly number[]) {
+  /** Each sample reads all processes of the machine, which takes CPU from a server that is being timed. */
+  constructor(pids: readonly number[], periodMs = PERIOD_MS) {
     this.#pids = pids;
     this.#sample();
-    this.#timer = setInterval(() => this.#sample(), PERIOD_MS);
+    this.#timer = setInterval(() => this.#sample(), periodMs);
   }
 
   /** The most so far, with a last look. */

@@ -54,7 +54,7 @@ export async function runChurn(run: ScaleRun): Promise<Outcome> {
   const results: SteadyResult[] = [];
   const intervals: ChurnInterval[] = [];
   while (intervals.length < count) {
-    const memory = new MemorySampler(target.pids);
+    const memory = new MemorySampler(target.pids, 2_000);
     const steady = await run.steady(client).finally(() => memory.stop());
     results.push(steady);
     intervals.push({

@@ -15,7 +15,7 @@ export async function runEnvelope(run: ScaleRun): Promise<Outcome> {
   const { seconds, listSeconds } = run.options;
   if (listSeconds > seconds) throw new Error(`--list-seconds ${listSeconds} must be at most --seconds`);
   const target = await run.startFilled(1);
-  const memory = new MemorySampler(target.pids);
+  const memory = new MemorySampler(target.pids, 2_000);
   const { client, steady } = await (async () => {
     const client = await run.connect(target);
     return { client, steady: await run.profiled("steady", () => run.steady(client)) };
