@@ -21,6 +21,7 @@ import { type ChainedBatch, Level } from "level";
 import { type DiskErrorCode, diskError, errnoOf, fileDamaged } from "./disk-error.ts";
 import { folderBytes } from "./folder-bytes.ts";
 import { checkOpenTables } from "./level-check.ts";
+import { type Compactable, compactInSlices } from "./level-compact.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
 import { readPage } from "./level-page.ts";
 import { keyText, StoreWalk } from "./store-walk.ts";
@@ -29,10 +30,6 @@ import { appendChecksum, verifyChecksum } from "./value-checksum.ts";
 type Pair = readonly [Uint8Array, Uint8Array];
 type Database = Level<Buffer, Buffer>;
 type Batch = ChainedBatch<Database, Buffer, Buffer>;
-/** LevelDB's methods beyond the abstract-level interface. */
-interface Compactable {
-  compactRange(start: Buffer, end: Buffer): Promise<void>;
-}
 
 /** Sizes, in bytes, that trade memory for fewer disk reads and compactions. */
 export interface LevelStoreOptions {
@@ -48,7 +45,8 @@ export interface LevelStoreOptions {
 
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
 const SYNC_KEY = Buffer.from([0xff]);
-const FIRST_KEY = Buffer.alloc(1);
+/** Bound: what a close waits for while space is reclaimed, a second or two of work. */
+const RECLAIMED_BYTES_MAX = 64 << 20;
 
 /**
  * Opening a table for one record costs many times its reading. LevelDB maps the first thousand, and takes a
@@ -211,16 +209,13 @@ export class LevelStore implements OrderedStore {
     return this.#pages(walk, { range, size: pageSize, transient, once });
   }
 
-  async reclaim(): Promise<void> {
+  async reclaim(sliceBytes = RECLAIMED_BYTES_MAX): Promise<void> {
     // Ordered after the writes still in flight.
     await this.write([]);
     // Safety: a compaction does not verify what it reads, and gives what it writes new checksums.
     await this.checkFiles();
     try {
-      // The first only writes out what was in memory, the deletions: they meet the files below in the second.
-      for (let time = 0; time < 2; time++) {
-        await (this.#database as Database & Compactable).compactRange(FIRST_KEY, SYNC_KEY);
-      }
+      await compactInSlices(this.#database as Database & Compactable, sliceBytes);
     } catch (error) {
       if (!this.#closed) throw this.#errorOf(error, "reclaiming space of the state in");
     }

@@ -123,7 +123,7 @@ test("reclaiming gives the space of what was deleted back, and keeps the rest", 
   await store.write(keys.map((key) => ({ type: "put" as const, key, value })));
   await store.write([put("z", "kept"), ...keys.map((key) => ({ type: "del" as const, key }))]);
   t.true((await store.sizeBytes()) > 20_000_000);
-  await store.reclaim();
+  await store.reclaim(256 << 10);
   t.true((await store.sizeBytes()) < 5_000_000);
   t.deepEqual(await all(store.pages({})), ["z=kept"]);
 });

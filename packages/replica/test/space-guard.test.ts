@@ -93,8 +93,9 @@ test("before the disk is full growth is rejected, the rest goes on, and all is w
   await kv.put({ key: bytes("new"), value: bytes("1") });
 });
 
-test("while space is short, compacted history is given back to the disk, once a compaction", async (t) => {
+test("compacted history is given back to the disk when it is much, or space is short", async (t) => {
   let revision = 0;
+  let valueBytes = 1e9;
   let isShort = false;
   let reclaimed = 0;
   const disk = {
@@ -103,7 +104,10 @@ test("while space is short, compacted history is given back to the disk, once a 
     },
   };
   const state = () =>
-    ({ store: { compactRevision: revision, isCompacting: false }, disk }) as unknown as AppliedState;
+    ({
+      store: { compactRevision: revision, isCompacting: false, valueBytes },
+      disk,
+    }) as unknown as AppliedState;
   const reclaimer = new SpaceReclaimer({ state, isShort: () => isShort, note: t.log });
   const tick = async (): Promise<number> => {
     reclaimer.tick();
@@ -117,4 +121,11 @@ test("while space is short, compacted history is given back to the disk, once a 
   t.is(await tick(), 1);
   revision = 9;
   t.is(await tick(), 2);
+  isShort = false;
+  const counts = [];
+  for (const megabytes of [900, 1_000, 900, 800]) {
+    [revision, valueBytes] = [revision + 1, megabytes * 1e6];
+    counts.push(await tick());
+  }
+  t.deepEqual(counts, [2, 2, 3, 3]);
 });

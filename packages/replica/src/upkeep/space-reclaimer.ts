@@ -1,8 +1,11 @@
 /**
- * Reclaims the space of compacted history at once if the disk is nearly full. Otherwise the ordered store
- * reclaims it only during later writes, which would be rejected.
+ * Gives the space of compacted history back to the disk. LevelDB alone hardly does: new revisions have ever
+ * higher keys, which its compactions follow, so deletions seldom meet the old tables.
  */
 import type { AppliedState } from "../state/applier.ts";
+
+/** Reclaiming rewrites all that is kept, so it waits for this much to be dropped, unless space is short. */
+const DROPPED_MIN = { bytes: 16 << 20, shareOfKept: 0.2 } as const;
 
 /** What the reclaimer needs of the member. */
 export interface SpaceReclaimerOptions {
@@ -16,6 +19,8 @@ export class SpaceReclaimer {
   readonly #options: SpaceReclaimerOptions;
   #underWay = false;
   #reclaimedAt = 0;
+  #keptBytes = 0;
+  #droppedBytes = 0;
 
   constructor(options: SpaceReclaimerOptions) {
     this.#options = options;
@@ -24,11 +29,16 @@ export class SpaceReclaimer {
   /** Called on every tick. */
   tick(): void {
     const { state, isShort, note } = this.#options;
-    if (this.#underWay || !isShort()) return;
     const { store, disk } = state();
+    this.#droppedBytes += Math.max(0, this.#keptBytes - store.valueBytes);
+    this.#keptBytes = store.valueBytes;
+    const isWorthIt =
+      this.#droppedBytes >= Math.max(DROPPED_MIN.bytes, DROPPED_MIN.shareOfKept * this.#keptBytes);
+    if (this.#underWay || !(isWorthIt || isShort())) return;
     const revision = store.compactRevision;
     if (!disk.reclaim || store.isCompacting || revision === this.#reclaimedAt) return;
     this.#underWay = true;
+    this.#droppedBytes = 0;
     disk.reclaim().then(
       () => {
         this.#underWay = false;
