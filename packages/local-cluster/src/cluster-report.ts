@@ -6,6 +6,11 @@ import { hasLostData } from "./replace-local-member.ts";
 
 const DEFAULT_DATA_DIRECTORY = ".quorate";
 
+/** Through npx only if npm started this process: a machine with a release archive has no npx. */
+function ownCommand(): string {
+  return process.env.npm_execpath ? "npx quorate" : "quorate";
+}
+
 function count(cluster: LocalCluster): string {
   const all = cluster.members.length;
   const ready = cluster.members.filter(({ state }) => state === "ready").length;
@@ -44,7 +49,7 @@ export function renderCluster(cluster: LocalCluster, nodes: readonly string[] = 
     `  kubeconfig  ${kubeconfig}`,
     ...(nodes.length > 0 ? [`  nodes       ${nodes.join(", ")}`] : []),
     `  try         kubectl --kubeconfig ${shellWord(kubeconfig)} get ${shown}`,
-    `  live page   npx quorate ui${isUsual ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`}`,
+    `  live page   ${ownCommand()} ui${isUsual ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`}`,
     ...(link ? [`  or, once    ${link}`] : []),
     ...waysBack(cluster),
     "",

@@ -86,6 +86,8 @@ test("a cluster says where it is, stops at Ctrl-C, and finds its data at the nex
       part,
     );
   }
+  const command = process.env.npm_execpath ? "npx quorate" : "quorate";
+  t.true(first.lines.some((line) => line.startsWith(`  live page   ${command} ui `)));
   const [client] = await MemberClient.forAll(at.kubeconfig);
   t.is((await client!.request("POST", PATH, { metadata: { name: "kept" } })).status, 201);
   client!.close();
