@@ -41,6 +41,15 @@ async function twoWays(t: ExecutionContext, options: Partial<EtcdKvClientOptions
   return { kv, first, second, notes, note, untilLeft, direct: backend.kv };
 }
 
+/** The same with the first one in use: on a busy machine the second could be quicker to connect. */
+async function onFirstWay(t: ExecutionContext, options: Partial<EtcdKvClientOptions> = {}) {
+  const ways = await twoWays(t, options);
+  ways.second.freeze();
+  await ways.kv.barrier();
+  ways.second.thaw();
+  return ways;
+}
+
 /** Follows all keys over lost connections, as the owner of a watch is meant to. */
 class Follower {
   readonly changes: Change[] = [];
@@ -84,7 +93,7 @@ class Follower {
 }
 
 test("a broken connection closes its watches, which go on from their revision elsewhere", async (t) => {
-  const { kv, first, notes } = await twoWays(t);
+  const { kv, first, notes } = await onFirstWay(t);
   const { header } = await kv.put({ key: b("a"), value: b("0") });
   const follower = new Follower(kv, header.revision);
   await kv.put({ key: b("a"), value: b("1") });
@@ -110,14 +119,14 @@ test("a response comes behind the changes of a watch from before the connection"
 });
 
 test("a read is made again elsewhere, where its endpoint freezes in the middle", async (t) => {
-  const { kv, first } = await twoWays(t, { requestTimeoutMs: 6_000 });
+  const { kv, first } = await onFirstWay(t, { requestTimeoutMs: 6_000 });
   await kv.put({ key: b("a"), value: b("1") });
   first.freeze();
   t.is((await kv.range({ key: b("a") })).count, 1);
 });
 
 test("a write whose response is lost is not made again, but may have happened", async (t) => {
-  const { kv, first, direct } = await twoWays(t);
+  const { kv, first, direct } = await onFirstWay(t);
   await kv.put({ key: b("a"), value: b("1") });
   first.freeze();
   const lost = kv.put({ key: b("a"), value: b("2") }, { timeoutMs: 300 });
@@ -129,12 +138,11 @@ test("a write whose response is lost is not made again, but may have happened", 
 });
 
 test("a call that waits in vain while others are answered takes the connection from nobody", async (t) => {
-  const { kv, notes, direct } = await twoWays(t);
+  const { kv, notes, direct } = await onFirstWay(t);
   const barrier = direct.barrier.bind(direct);
   // Only the slow call has so little time.
   direct.barrier = (options?: CallOptions) =>
     (options?.timeoutMs ?? Infinity) <= 1_000 ? new Promise(() => {}) : barrier(options);
-  await kv.barrier();
   const changes: Change[] = [];
   let closed: Error | undefined;
   const sink = { batch: (batch: { changes: readonly Change[] }) => void changes.push(...batch.changes) };
@@ -149,7 +157,7 @@ test("a call that waits in vain while others are answered takes the connection f
 });
 
 test("calls wait for an endpoint to come back within their time", async (t) => {
-  const { kv, first, second, untilLeft } = await twoWays(t);
+  const { kv, first, second, untilLeft } = await onFirstWay(t);
   await kv.put({ key: b("a"), value: b("1") });
   first.cut();
   second.cut();
@@ -210,7 +218,7 @@ test("an endpoint of another cluster is never used", async (t) => {
 });
 
 test("an aborted call ends with the signal's reason", async (t) => {
-  const { kv, first } = await twoWays(t);
+  const { kv, first } = await onFirstWay(t);
   await kv.barrier();
   first.freeze();
   const controller = new AbortController();
@@ -297,7 +305,7 @@ withEtcd(
 );
 
 test("a streamed range comes whole, is rejected as a range is, and ends early where it breaks", async (t) => {
-  const { kv, first, direct } = await twoWays(t);
+  const { kv, first, direct } = await onFirstWay(t);
   for (let at = 0; at < 80; at++) await direct.put({ key: b(`k${at}`), value: Buffer.alloc(300_000) });
   const revision = await kv.barrier();
   const piecesAt = (at: number): Promise<RangePiece[]> =>
