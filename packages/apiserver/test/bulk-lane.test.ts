@@ -13,7 +13,7 @@ async function send(lane: BulkLane, name: string, sizes: readonly number[], sent
 }
 
 test("large responses take turns, a piece of one of them each", async (t) => {
-  const lane = new BulkLane();
+  const lane = new BulkLane({ now: () => 0 });
   const sent: string[] = [];
   const all = Promise.all(["a", "b", "c"].map((name) => send(lane, name, [PIECE, PIECE], sent)));
   const perTurn: number[] = [];
@@ -29,7 +29,7 @@ test("large responses take turns, a piece of one of them each", async (t) => {
 });
 
 test("small pieces share a turn, and one that is larger than a turn goes all the same", async (t) => {
-  const lane = new BulkLane();
+  const lane = new BulkLane({ now: () => 0 });
   t.is(lane.next(1_000), undefined);
   t.is(lane.next(1_000), undefined);
   const large = lane.next(PIECE * 4);
@@ -40,4 +40,19 @@ test("small pieces share a turn, and one that is larger than a turn goes all the
   await behind;
   await nextTurn();
   t.is(lane.next(1_000), undefined);
+});
+
+test("a long turn earns the next one more pieces, up to a megabyte", async (t) => {
+  let nowMs = 0;
+  const lane = new BulkLane({ now: () => nowMs });
+  const piecesAfter = async (turnMs: number): Promise<number> => {
+    while (lane.next(PIECE) === undefined);
+    nowMs += turnMs;
+    await nextTurn();
+    let pieces = 1;
+    while (lane.next(PIECE) === undefined) pieces++;
+    for (let turn = 0; turn < 3; turn++) await nextTurn();
+    return pieces;
+  };
+  t.deepEqual([await piecesAfter(0), await piecesAfter(6), await piecesAfter(1_000)], [1, 2, 4]);
 });

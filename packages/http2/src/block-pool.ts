@@ -7,9 +7,11 @@
  * Safety: a block may be returned only after the write that carried it has called back.
  */
 
-/** The size of the largest blocks. */
+/** The size of the largest blocks for chunks of a response. */
 export const BLOCK_BYTES_MAX = 256 * 1024;
-const SIZES = [4 * 1024, 32 * 1024, 128 * 1024, BLOCK_BYTES_MAX] as const;
+/** Holds all that a connection writes at once: a megabyte, and the frame that exceeds it. */
+export const WRITE_BYTES_MAX = 1152 * 1024;
+const SIZES = [4 * 1024, 32 * 1024, 128 * 1024, BLOCK_BYTES_MAX, WRITE_BYTES_MAX] as const;
 /** Bound: pooled bytes of each size, in this thread. */
 const SPARE_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -17,10 +19,10 @@ const spares: readonly Buffer[][] = SIZES.map(() => []);
 /** Our blocks by their memory, to distinguish them from other buffers. */
 const own = new WeakMap<ArrayBufferLike, Buffer>();
 
-/** The smallest block that holds this many bytes, or the largest there is. Its content is undefined. */
-export function takeBlock(bytes: number): Buffer {
+/** The smallest block that holds this many bytes, or one of `bytesMax`. Its content is undefined. */
+export function takeBlock(bytes: number, bytesMax = BLOCK_BYTES_MAX): Buffer {
   let size = 0;
-  while (size < SIZES.length - 1 && SIZES[size]! < bytes) size++;
+  while (size < SIZES.length - 1 && SIZES[size]! < Math.min(bytes, bytesMax)) size++;
   const spare = spares[size]!.pop();
   if (spare !== undefined) return spare;
   const fresh = Buffer.allocUnsafeSlow(SIZES[size]!);

@@ -1,8 +1,8 @@
 /** The bytes of the frames that a server sends. */
-import { BLOCK_BYTES_MAX, giveBlocks, takeBlock } from "./block-pool.ts";
+import { BLOCK_BYTES_MAX, giveBlocks, takeBlock, WRITE_BYTES_MAX } from "./block-pool.ts";
 import { DEFAULT_FRAME_BYTES_MAX, FLAG, FRAME, FRAME_HEAD_BYTES } from "./frame.ts";
 
-/** A turn that outgrows this gets the largest block, so that little is moved. */
+/** A turn that outgrows this gets a large block, so that little is moved. */
 const SMALL_TURN_BYTES = 32 * 1024;
 
 function writeLength(out: Buffer, at: number, length: number): void {
@@ -145,11 +145,12 @@ export class FrameWriter {
     const block = this.#block;
     const needed = this.#at + bytes;
     if (block === undefined) {
-      this.#block = takeBlock(Math.max(this.#expectedLength, bytes));
+      this.#block = takeBlock(Math.max(this.#expectedLength, bytes), WRITE_BYTES_MAX);
       this.#at = 0;
     } else if (needed <= block.length) return block;
-    else if (needed <= BLOCK_BYTES_MAX) {
-      this.#block = takeBlock(needed <= SMALL_TURN_BYTES ? needed : BLOCK_BYTES_MAX);
+    else if (needed <= WRITE_BYTES_MAX) {
+      const size = needed <= SMALL_TURN_BYTES ? needed : Math.max(needed, BLOCK_BYTES_MAX);
+      this.#block = takeBlock(size, WRITE_BYTES_MAX);
       block.copy(this.#block, 0, 0, this.#at);
       giveBlocks([block]);
     } else {

@@ -38,6 +38,6 @@ test("pieces come out whole wherever a block ends", (t) => {
 
 test("a turn that fits one block is in one, however small the last turn was", (t) => {
   const writer = new FrameWriter();
-  for (let count = 0; count < 200; count++) writer.data(1, Buffer.alloc(1000), 0, 16_384);
+  for (let count = 0; count < 1000; count++) writer.data(1, Buffer.alloc(1000), 0, 16_384);
   t.is(writer.take().length, 1);
 });
