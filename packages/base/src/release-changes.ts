@@ -11,6 +11,8 @@
 export const RELEASE_CHANGES = {
   /** An init container with restartPolicyRules needs a restartPolicy. */
   InitRestartRulesNeedPolicy: 35,
+  /** The toleration operators Lt and Gt are known, if only behind their gate. */
+  ComparisonOperatorsKnown: 35,
   /** `trafficDistribution: PreferClose` gets a warning. */
   PreferCloseWarning: 35,
   /** A CSIDriver with tokenRequests gets a warning without serviceAccountTokenInSecrets. */
@@ -85,8 +87,6 @@ export const RELEASE_CHANGES = {
   ClaimStatusNamePath: 36,
   /** A write of a custom resource's status gives its manager no fields of the metadata. */
   CustomStatusIgnoresMetadata: 36,
-  /** A ServiceCIDR's status is written, and tracked in managedFields, only through its subresource. */
-  ServiceCIDRStatusWiped: 36,
   /** A Workload has podGroupTemplates, as in v1alpha2, instead of podGroups. */
   PodGroupTemplates: 36,
   /** A CSIDriver has the field preventPodSchedulingIfMissing. */
@@ -137,6 +137,10 @@ export const RELEASE_CHANGES = {
   ResultTolerationsValidated: 37,
   /** A device's unchanged capacities are not validated again. */
   UnchangedCapacityAccepted: 37,
+  /** A default outside of a request policy's range has its own path, not that of the bound. */
+  RangeDefaultPath: 37,
+  /** A container's allocated resources may name the claim that stands for its extended resources. */
+  ExtendedClaimInAllocatedResources: 37,
   /** A write of a pod's status that lacks the statuses of resource claims keeps them. */
   ClaimStatusesKept: 37,
   /** A pod's status has both podIP and podIPs, or neither. */
@@ -163,6 +167,8 @@ export const RELEASE_CHANGES = {
   BindingMetadataValidated: [35, 36, 38],
   /** A resize needs no resources in the containers' statuses, and may add or remove a volume's sizeLimit. */
   ResizeRelaxed: 38,
+  /** A resize reports changes of other fields only once it has no other error. */
+  ResizeFixedFieldsLast: 38,
   /** Pod-level resources decide the QoS class only if they have CPU or memory. */
   QosIgnoresHugePages: 38,
   /** The errors of several more fields are Required or Invalid, and two paths are spelled correctly. */

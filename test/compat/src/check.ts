@@ -8,7 +8,7 @@ import { Player } from "./player.ts";
 import { readLists } from "./read-lists.ts";
 import { readRecording } from "./recording.ts";
 import { startQuorate } from "./start-quorate.ts";
-import { profileFor } from "./target.ts";
+import { profileFor, targetName } from "./target.ts";
 
 /** A difference in one step. */
 export interface Finding extends Difference {
@@ -30,13 +30,14 @@ export interface FileResult {
   readonly error?: string;
 }
 
-const DOCUMENTED = readLists<{ case?: string; diff?: string; reason: string }>("differences").map(
-  (entry) => ({
-    name: new RegExp(entry.case ?? ""),
-    diff: new RegExp(entry.diff ?? ""),
-    reason: entry.reason,
-  }),
-);
+const DOCUMENTED = readLists<{ release?: string; case?: string; diff?: string; reason: string }>(
+  "differences",
+).map((entry) => ({
+  release: new RegExp(entry.release ?? ""),
+  name: new RegExp(entry.case ?? ""),
+  diff: new RegExp(entry.diff ?? ""),
+  reason: entry.reason,
+}));
 
 function isUnserved({ code, message, object }: Outcome): boolean {
   return code === 404 && /could not find the requested resource|page not found/.test(`${message ?? object}`);
@@ -52,7 +53,13 @@ function withoutRepeats(outcome: Outcome): Outcome {
   return { ...outcome, causes };
 }
 
-function findingsOf(file: CaseFile, want: readonly Outcome[], got: readonly Outcome[]): Finding[] {
+function findingsOf(
+  file: CaseFile,
+  want: readonly Outcome[],
+  got: readonly Outcome[],
+  target: string,
+): Finding[] {
+  const documented = DOCUMENTED.filter(({ release }) => release.test(target));
   return file.steps.flatMap((step, index) => {
     const differences = compare(want[index]!, got[index]!);
     if (differences.length === 0) return [];
@@ -60,7 +67,7 @@ function findingsOf(file: CaseFile, want: readonly Outcome[], got: readonly Outc
     const name = `${file.name}: ${step.title}${next ? `, before ${next.title}` : ""}`;
     return differences.map((difference) => {
       const text = `${difference.aspect}: ${difference.lines.join("\n")}`;
-      const reason = DOCUMENTED.find((one) => one.name.test(name) && one.diff.test(text))?.reason;
+      const reason = documented.find((one) => one.name.test(name) && one.diff.test(text))?.reason;
       return { ...difference, name, reason };
     });
   });
@@ -82,7 +89,7 @@ export async function check(
         const comparable = (all: Outcome[]) =>
           version.release < KUBERNETES.minor ? all.map(withoutRepeats) : all;
         const want = comparable(readRecording(recordings, file));
-        const findings = findingsOf(file, want, comparable(await player.play(steps)));
+        const findings = findingsOf(file, want, comparable(await player.play(steps)), targetName(version));
         const unserved = steps.filter(({ quiet }, index) => !quiet && isUnserved(want[index]!)).length;
         results.push({ name, compared: steps.filter(({ quiet }) => !quiet).length, unserved, findings });
       } catch (error) {

@@ -23,7 +23,7 @@ const HINTS_MAX = 8;
 
 /** A new EndpointSlice. */
 export function validateEndpointSlice(slice: EndpointSlice, context: Gated): FieldError[] {
-  return [...typeAndPortErrors(slice).list, ...endpointErrors(slice, context)];
+  return [...typeAndPortErrors(slice, context).list, ...endpointErrors(slice, context)];
 }
 
 /** As on create; the address type is immutable, and unchanged endpoints may be invalid. */
@@ -32,18 +32,21 @@ export function validateEndpointSliceUpdate(
   current: EndpointSlice,
   context: Gated,
 ): FieldError[] {
-  const errors = typeAndPortErrors(next);
+  const errors = typeAndPortErrors(next, context);
   const found = collectErrors(() => endpointErrors(next, context));
   if (found.length > 0 && !semanticEqual(next.endpoints, current.endpoints)) errors.addAll(found);
-  errors.immutable(next.addressType, current.addressType, "addressType");
+  if (!context.gates.hasChange("HandWrittenTwinsRemoved"))
+    errors.immutable(next.addressType, current.addressType, "addressType");
   return errors.list;
 }
 
-function typeAndPortErrors({ addressType, ports }: EndpointSlice): FieldErrors {
+function typeAndPortErrors({ addressType, ports }: EndpointSlice, { gates }: Gated): FieldErrors {
   const errors = new FieldErrors();
-  if (!addressType) errors.required("addressType");
-  else if (!ADDRESS_TYPES.includes(addressType))
-    errors.notSupported("addressType", addressType, ADDRESS_TYPES);
+  if (!gates.hasChange("HandWrittenTwinsRemoved")) {
+    if (!addressType) errors.required("addressType");
+    else if (!ADDRESS_TYPES.includes(addressType))
+      errors.notSupported("addressType", addressType, ADDRESS_TYPES);
+  }
   if (ports && ports.length > PORTS_MAX) errors.tooMany("ports", ports.length, PORTS_MAX);
   else validatePorts(ports ?? [], errors);
   return errors;

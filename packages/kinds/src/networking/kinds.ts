@@ -80,7 +80,7 @@ export const networkingGroup: ApiGroup = {
     }),
     ServiceCIDR: defineKind<ServiceCIDR>({
       statusResetsMetadata: true,
-      writesStatusBefore: "ServiceCIDRStatusWiped",
+      statusWipingGate: "ServiceCIDRStatusFieldWiping",
       validate: validateServiceCidr,
       validateUpdate: validateServiceCidrUpdate,
       columns: "Name/name CIDRs Age",

@@ -11,9 +11,11 @@ export function validateRuntimeClass(
   { handler, overhead, scheduling = {} }: RuntimeClass,
   { gates }: Gated,
 ): FieldError[] {
-  const errors = new FieldErrors();
-  if (handler || !gates.hasChange("PreciseErrorTypes")) errors.label("handler", handler);
-  else errors.required("handler");
+  const errors = new FieldErrors(gates);
+  if (!gates.hasChange("HandWrittenTwinsRemoved")) {
+    if (handler || !gates.hasChange("PreciseErrorTypes")) errors.label("handler", handler);
+    else errors.required("handler");
+  }
   if (overhead?.podFixed) validateOverhead(overhead.podFixed, "overhead", errors);
   const { nodeSelector = {}, tolerations = [] } = scheduling;
   errors.labels(nodeSelector, "scheduling.nodeSelector");
@@ -43,6 +45,7 @@ export function validateRuntimeClassUpdate(
   context: Gated,
 ): FieldError[] {
   const errors = new FieldErrors();
-  errors.immutable(next.handler, current.handler, "handler");
+  if (!context.gates.hasChange("HandWrittenTwinsRemoved"))
+    errors.immutable(next.handler, current.handler, "handler");
   return [...validateRuntimeClass(next, context), ...errors.list];
 }

@@ -3,7 +3,7 @@
  * functions are pure; `prepare…` change their first argument in place.
  */
 
-import type { ReleaseChange } from "@quorate/base/feature-gates";
+import type { FeatureGateName, ReleaseChange } from "@quorate/base/feature-gates";
 import type { FieldError, KubernetesObject } from "@quorate/object";
 import type { NameCheck } from "../validation/metadata.ts";
 import type { KindStrategy, StrategyContext, SubresourceName } from "./kind-strategy.ts";
@@ -24,8 +24,8 @@ export interface KindRules<T = KubernetesObject> {
   readonly generationSince?: ReleaseChange;
   /** The client's status is kept on create (nodes). */
   readonly keepsStatus?: boolean;
-  /** In releases without this change, a create or update of the object writes its status too. */
-  readonly writesStatusBefore?: ReleaseChange;
+  /** With this gate disabled, a create or update of the object writes its status too. */
+  readonly statusWipingGate?: FeatureGateName;
   /** New objects have no status, where others get their kind's zero one. */
   readonly startsWithoutStatus?: boolean;
   /** Finalizers need no domain in their name. */

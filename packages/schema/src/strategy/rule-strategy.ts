@@ -95,8 +95,8 @@ export class RuleStrategy implements KindStrategy {
   }
 
   #guardsStatus({ gates }: StrategyContext): boolean {
-    const change = this.#rules.writesStatusBefore;
-    return this.#resource.hasStatus && (change === undefined || gates.hasChange(change));
+    const gate = this.#rules.statusWipingGate;
+    return this.#resource.hasStatus && (gate === undefined || gates.isEnabled(gate));
   }
 
   /** Custom resources start without a status, built-in kinds with their zero one. */

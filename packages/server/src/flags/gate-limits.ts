@@ -67,7 +67,6 @@ export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[numb
   SecurityProfileOCI: NO_RULES,
   SeparateCacheWatchRPC: internal("etcd client"),
   ServiceAccountTokenMLDSA: NO_ML_DSA,
-  ServiceCIDRStatusFieldWiping: fixed("a ServiceCIDR's status is only written through its subresource"),
   SizeBasedListCostEstimate: fixed("the cost of a list is always estimated by its size"),
   StorageNamespaceIndex: internal("watch cache"),
   StorageVersionAPI: partial(true, "members do not publish StorageVersion objects"),

@@ -92,11 +92,12 @@ function validateRange(
   }
   const overCapacity = `is larger than capacity value: ${capacity}`;
   if (min.compare(capacity) > 0) reject("min", min, `min ${overCapacity}`);
-  if (fallback.compare(min) < 0) reject("default", fallback, `default is less than min: ${min}`);
+  const defaultOr = (bound: string) => (errors.gates.hasChange("RangeDefaultPath") ? "default" : bound);
+  if (fallback.compare(min) < 0) reject(defaultOr("min"), fallback, `default is less than min: ${min}`);
   if (max) {
     if (min.compare(max) > 0) reject("max", min, `min is larger than max: ${max}`);
     if (max.compare(capacity) > 0) reject("max", max, `max ${overCapacity}`);
-    if (fallback.compare(max) > 0) reject("default", fallback, `default is more than max: ${max}`);
+    if (fallback.compare(max) > 0) reject(defaultOr("max"), fallback, `default is more than max: ${max}`);
   }
   const amounts = Object.entries({ default: fallback, min, max, step }).filter(
     (entry): entry is [string, Quantity] => entry[1] !== undefined,

@@ -58,10 +58,11 @@ export class DeclarativeStrategy extends RuleStrategy {
       return validation.errors.list;
     });
     if (declared.length === 0) return handWritten;
-    const replaced = new Set(
-      (gates.hasChange("HandWrittenTwinsRemoved") ? declared : betaErrors).map(identityOf),
-    );
-    return handWritten.filter((error) => !replaced.has(identityOf(error))).concat(declared);
+    const ofBetaTags = new Set(betaErrors.map(identityOf));
+    const ofAllTags = new Set(gates.hasChange("HandWrittenTwinsRemoved") ? declared.map(identityOf) : []);
+    const isTwin = (error: FieldError) =>
+      ofBetaTags.has(identityOf(error)) || (ofAllTags.has(identityOf(error)) && canBeTag(error));
+    return handWritten.filter((error) => !isTwin(error)).concat(declared);
   }
 }
 
@@ -76,4 +77,12 @@ function identityOf({ type, field, detail }: FieldError): string {
 function originOf(detail: string): string {
   if (/immutable|^field cannot be/.test(detail)) return "immutable";
   return /^must be greater than (or equal to )?\d+$/.test(detail) ? "minimum" : "format";
+}
+
+const TAG_MESSAGE =
+  /regex used for validation|must be no more than \d+|must not contain dots|mutually exclusive/;
+
+/** A stable tag need not have a twin: an Invalid error of the same field may be that of another rule. */
+function canBeTag({ type, detail }: FieldError): boolean {
+  return type !== "Invalid" || originOf(detail) !== "format" || TAG_MESSAGE.test(detail);
 }

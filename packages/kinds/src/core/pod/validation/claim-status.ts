@@ -119,7 +119,7 @@ function validateNodeAllocatable(status: PodStatus, spec: PodSpec, errors: Field
 /** By container name, the `claim:` names that its status may list. */
 function claimNamesOf(
   containers: ReadonlyMap<string, Container>,
-  status: PodStatus,
+  extended: PodStatus["extendedResourceClaimStatus"],
 ): Map<string, Set<string>> {
   const names = new Map<string, Set<string>>();
   for (const [key, { resources }] of containers) {
@@ -128,7 +128,6 @@ function claimNamesOf(
       new Set(resources.claims?.map(({ name, request }) => CLAIM + name + (request ? `/${request}` : ""))),
     );
   }
-  const extended = status.extendedResourceClaimStatus;
   for (const { containerName, resourceName, requestName } of extended?.requestMappings ?? []) {
     const amount = ownField(containers.get(containerName)?.resources.requests, resourceName) ?? "0";
     if (Quantity.parse(amount).sign === 0) continue;
@@ -145,7 +144,8 @@ export function validateAllocatedResources(status: PodStatus, spec: PodSpec, err
   ] as const) {
     if (!status[list]?.some((one) => one.allocatedResourcesStatus)) continue;
     const containers = new Map(own?.map((container) => [container.name, container]));
-    const claims = claimNamesOf(containers, status);
+    const hasExtended = errors.gates.hasChange("ExtendedClaimInAllocatedResources");
+    const claims = claimNamesOf(containers, hasExtended ? status.extendedResourceClaimStatus : undefined);
     status[list].forEach(({ name: containerName, allocatedResourcesStatus }, index) => {
       const container = containers.get(containerName);
       allocatedResourcesStatus?.forEach(({ name, resources = [] }, position) => {

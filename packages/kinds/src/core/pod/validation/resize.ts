@@ -49,7 +49,9 @@ export function validateResize(next: Pod, current: Pod, { gates }: StrategyConte
   } else if (!semanticEqual(spec.resources, old.resources) && errors.list.length === 0)
     errors.forbidden("spec", ONLY);
   if (!validateOrder(spec, old, errors)) return errors.list;
-  validateContainers(spec, old, errors, gates);
+  validateNewSizes(spec, old, errors, gates);
+  if (errors.list.length > 0 && gates.hasChange("ResizeFixedFieldsLast")) return errors.list;
+  validateFixedFields(spec, old, errors, gates);
   if (gates.isEnabled("InPlacePodVerticalScalingMemoryBackedVolumes")) validateVolumeSizes(spec, old, errors);
   return errors.list;
 }
@@ -106,22 +108,27 @@ function validateOrder(spec: PodSpec, old: PodSpec, errors: FieldErrors): boolea
   return errors.list.length === before;
 }
 
-function validateContainers(spec: PodSpec, old: PodSpec, errors: FieldErrors, gates: Gates): void {
-  const isFixed = (one: Container) =>
-    !isSidecar(one) && !gates.isEnabled("InPlacePodVerticalScalingInitContainers");
+function isFixed(initContainer: Container, gates: Gates): boolean {
+  return !isSidecar(initContainer) && !gates.isEnabled("InPlacePodVerticalScalingInitContainers");
+}
+
+function validateNewSizes(spec: PodSpec, old: PodSpec, errors: FieldErrors, gates: Gates): void {
   for (const list of ["initContainers", "containers"] as const) {
     spec[list]?.forEach((container, index) => {
-      if (list === "initContainers" && isFixed(container)) return;
+      if (list === "initContainers" && isFixed(container, gates)) return;
       validateRemoved(container.resources, old[list]![index]!.resources, `spec.${list}[${index}]`, errors);
     });
   }
+}
+
+function validateFixedFields(spec: PodSpec, old: PodSpec, errors: FieldErrors, gates: Gates): void {
   spec.containers?.forEach((container, index) => {
     if (!isOnlyResized(container, old.containers![index]!)) errors.forbidden("spec", ONLY);
   });
   spec.initContainers?.forEach((container, index) => {
     const at = `spec.initContainers[${index}]`;
     const former = old.initContainers![index]!;
-    if (isFixed(container)) {
+    if (isFixed(container, gates)) {
       if (!semanticEqual(container, former))
         errors.forbidden("spec", "resources for non-sidecar init containers are immutable");
       return;

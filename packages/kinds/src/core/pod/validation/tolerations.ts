@@ -54,7 +54,10 @@ export function validateTolerations(
     } else if (operator === "Exists") {
       if (value !== "")
         errors.invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'");
-    } else if (operator !== "Lt" && operator !== "Gt") {
+    } else if (
+      (operator !== "Lt" && operator !== "Gt") ||
+      !errors.gates.hasChange("ComparisonOperatorsKnown")
+    ) {
       errors.notSupported(`${at}.operator`, operator, ["Equal", "Exists"]);
     } else if (canCompare) errors.string(`${at}.value`, value, checkInteger);
     else errors.notSupported(`${at}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]);
