@@ -56,3 +56,16 @@ test("a long turn earns the next one more pieces, up to a megabyte", async (t) =
   };
   t.deepEqual([await piecesAfter(0), await piecesAfter(6), await piecesAfter(1_000)], [1, 2, 4]);
 });
+
+test("a lane that is held back sends one piece in eight turns, until it is released", async (t) => {
+  const lane = new BulkLane({ now: () => 0 });
+  const sent: string[] = [];
+  lane.isHeldBack = true;
+  const done = send(lane, "a", Array(10).fill(PIECE), sent);
+  for (let turn = 0; turn < 20; turn++) await nextTurn();
+  t.is(sent.length, 2);
+  lane.isHeldBack = false;
+  for (let turn = 0; turn < 9; turn++) await nextTurn();
+  t.is(sent.length, 10);
+  await done;
+});

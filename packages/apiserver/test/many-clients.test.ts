@@ -1,9 +1,13 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { TLSSocket } from "node:tls";
 import { ManualClock } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
 import test from "ava";
 import { dropAlpnOffer } from "../src/connection/drop-alpn-offer.ts";
+import { ExtraAcceptors } from "../src/connection/extra-acceptors.ts";
 import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
 import { WatchTracker } from "../src/verbs/watch-tracker.ts";
 
@@ -49,10 +53,11 @@ test("more watches than one turn visits are all served, and one without a timeou
   t.deepEqual(endless.seen, ["bookmark 60", "end 61"]);
 });
 
-test("while connections queue, lists and watches wait, for two seconds at most", async (t) => {
+test("while connections queue, lists and watches wait, and after two seconds start two at a time", async (t) => {
   const clock = new ManualClock();
   const served: string[] = [];
-  const burst = new ReconnectBurst(({ url }) => served.push(url!), clock);
+  const lane = { isHeldBack: false };
+  const burst = new ReconnectBurst(({ url }) => served.push(url!), clock, lane);
   const send = (method: string, url: string, destroyed = false) =>
     burst.request({ method, url, sink: { destroyed } } as unknown as RequestStream);
   const turns = async (count: number, accepts: boolean) => {
@@ -75,10 +80,42 @@ test("while connections queue, lists and watches wait, for two seconds at most",
   clock.advance(1_000);
   await turns(3, true);
   t.deepEqual(served.splice(0), ["/overdue?limit=500"]);
+  clock.advance(1_000);
+  await turns(3, true);
+  t.deepEqual([served.length, lane.isHeldBack], [6, true]);
   await turns(1, false);
-  t.is(served.length, 32);
+  t.deepEqual([served.length, lane.isHeldBack], [38, false]);
   await turns(5, false);
   t.deepEqual(served, Array(100).fill("/pods?a=b&watch=1"));
+});
+
+test("with extra acceptors a server takes 16 connections in one turn, and leaves its port when closed", async (t) => {
+  const sockets: Socket[] = [];
+  let [inTurn, inTurnMax] = [0, 0];
+  const server = createServer((socket) => {
+    sockets.push(socket);
+    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
+    inTurnMax = Math.max(inTurnMax, inTurn);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const dial = () => connect((server.address() as AddressInfo).port, "127.0.0.1");
+  const acceptors = new ExtraAcceptors(server, 511);
+  t.teardown(() => Promise.all([acceptors.close(), server.close()]));
+  acceptors.start();
+  for (let round = 1; inTurnMax < 16 && round < 100; round++) {
+    await sleep(200);
+    const clients = Array.from({ length: 20 }, dial);
+    while (sockets.length < clients.length) await sleep(5);
+    for (const socket of [...sockets.splice(0), ...clients]) socket.destroy();
+  }
+  t.is(inTurnMax, 16);
+  const { port } = server.address() as AddressInfo;
+  await Promise.all([acceptors.close(), once(server.close(), "close")]);
+  // The process that made the duplicates may still be ending.
+  const isRefused = () => once(connect(port, "127.0.0.1").unref(), "connect").then(() => false, Boolean);
+  let tries = 0;
+  while (!(await isRefused()) && ++tries < 50) await sleep(100);
+  t.true(tries < 50);
 });
 
 test("Node keeps a socket's copy of the ALPN protocols where it is dropped", (t) => {

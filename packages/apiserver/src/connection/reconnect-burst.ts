@@ -1,17 +1,21 @@
 /**
- * Lets connections in first when many clients reconnect at once. Node accepts one connection per turn of the
+ * Lets connections in first when many clients reconnect at once. Only a few are accepted in each turn of the
  * event loop, so each kubelet would wait for the lists and watches of all before it, and miss its lease
- * renewal. While connections queue, lists and watches are therefore put off; all other requests go on.
+ * renewal. While connections queue, new lists and watches are therefore put off, and those under way are
+ * slowed down; all other requests go on.
  */
 import type { Clock } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
+import { type BulkLane, bulkLane } from "../response/bulk-lane.ts";
 
-/** So many turns in a row with a new connection mean that more are queued. */
-const BURST_TURNS = 8;
-/** Bound: how long a request is put off, however many connections arrive. */
-const DELAY_MS_MAX = 2_000;
+/** So many new connections, without a turn that has none, mean that more are queued. */
+const BURST_CONNECTIONS = 8;
+/** After this long, requests that were put off start although connections still queue. */
+const DELAY_MS = 2_000;
 /** Bound: requests that were put off and start in one turn. */
 const STARTED_MAX = 32;
+/** The same while connections queue, for each one that the turn has accepted. */
+const STARTED_PER_CONNECTION = 2;
 const COLLECTION_QUERY = /[?&](watch|limit|fieldSelector|labelSelector)=/;
 
 interface Delayed {
@@ -23,30 +27,36 @@ interface Delayed {
 export class ReconnectBurst {
   readonly #serve: (request: RequestStream) => void;
   readonly #clock: Pick<Clock, "now">;
-  /** Bound: the concurrent streams of the connections that arrive in DELAY_MS_MAX. */
+  readonly #lane: Pick<BulkLane, "isHeldBack">;
+  /** Bound: the concurrent streams of the open connections. */
   #delayed: Delayed[] = [];
   #started = 0;
-  #acceptingTurns = 0;
-  #hasAccepted = false;
+  #inARow = 0;
+  #accepted = 0;
   #isScheduled = false;
 
   /** `serve` must not throw. */
-  constructor(serve: (request: RequestStream) => void, clock: Pick<Clock, "now"> = performance) {
+  constructor(
+    serve: (request: RequestStream) => void,
+    clock: Pick<Clock, "now"> = performance,
+    lane: Pick<BulkLane, "isHeldBack"> = bulkLane,
+  ) {
+    this.#lane = lane;
     this.#serve = serve;
     this.#clock = clock;
   }
 
   /** The listener has accepted a connection. */
   accepted(): void {
-    this.#hasAccepted = true;
+    this.#accepted++;
     this.#schedule();
   }
 
   /** Serves the request, now or later. */
   readonly request = (request: RequestStream): void => {
-    const isCrowded = this.#acceptingTurns >= BURST_TURNS;
+    const isCrowded = this.#inARow >= BURST_CONNECTIONS;
     if (isCrowded && request.method === "GET" && COLLECTION_QUERY.test(request.url ?? "")) {
-      this.#delayed.push({ request, untilMs: this.#clock.now() + DELAY_MS_MAX });
+      this.#delayed.push({ request, untilMs: this.#clock.now() + DELAY_MS });
     } else this.#serve(request);
   };
 
@@ -58,18 +68,26 @@ export class ReconnectBurst {
 
   readonly #onTurnEnd = (): void => {
     this.#isScheduled = false;
-    this.#acceptingTurns = this.#hasAccepted ? this.#acceptingTurns + 1 : 0;
-    this.#hasAccepted = false;
-    const dueMs = this.#acceptingTurns >= BURST_TURNS ? this.#clock.now() : Number.POSITIVE_INFINITY;
-    const end = Math.min(this.#started + STARTED_MAX, this.#delayed.length);
-    while (this.#started < end && this.#delayed[this.#started]!.untilMs <= dueMs) {
-      const { request } = this.#delayed[this.#started++]!;
-      if (!request.sink.destroyed) this.#serve(request);
+    const accepted = this.#accepted;
+    this.#accepted = 0;
+    // Several connections in one turn tell as much as several turns with one each.
+    this.#inARow = accepted > 0 ? this.#inARow + accepted : 0;
+    const isCrowded = this.#inARow >= BURST_CONNECTIONS;
+    this.#lane.isHeldBack = isCrowded;
+    const dueMs = isCrowded ? this.#clock.now() : Number.POSITIVE_INFINITY;
+    let left = isCrowded ? STARTED_PER_CONNECTION * accepted : STARTED_MAX;
+    while (left > 0 && this.#started < this.#delayed.length) {
+      const { request, untilMs } = this.#delayed[this.#started]!;
+      if (untilMs > dueMs) break;
+      this.#started++;
+      if (request.sink.destroyed) continue;
+      left--;
+      this.#serve(request);
     }
     if (this.#started > 0 && this.#started * 2 >= this.#delayed.length) {
       this.#delayed = this.#delayed.slice(this.#started);
       this.#started = 0;
     }
-    if (this.#acceptingTurns > 0 || this.#delayed.length > 0) this.#schedule();
+    if (this.#inARow > 0 || this.#delayed.length > 0) this.#schedule();
   };
 }

@@ -29,6 +29,7 @@ import type { TlsMaterial } from "../api-server-options.ts";
 import type { Limits } from "../limits.ts";
 import type { ConnectionTimes } from "./connection-times.ts";
 import { dropAlpnOffer } from "./drop-alpn-offer.ts";
+import { ExtraAcceptors } from "./extra-acceptors.ts";
 import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
@@ -52,6 +53,8 @@ const CHECK_EVERY_MS = 5_000;
 const WINDOWS_MAX = 1_000;
 /** Connections that wait to be accepted: the kernel's limit, as in Go. Node's default is 511. */
 const BACKLOG = 65_535;
+/** From this many connections on, a server may meet a crowd of new ones. */
+const MANY_CONNECTIONS = 64;
 const MEGABYTE = 1024 * 1024;
 const PLAIN_HTTP_RESPONSE =
   "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -66,6 +69,7 @@ export interface ListenerOptions {
 /** Owns the port and every connection on it. */
 export class SecureListener {
   readonly #server: Server;
+  readonly #acceptors: ExtraAcceptors;
   readonly #http2: H2ConnectionOptions;
   readonly #connections = new Set<H2Connection>();
   readonly #sockets = new Set<Socket>();
@@ -105,6 +109,7 @@ export class SecureListener {
       (request, response) => serveHttp1(request, response, false),
     );
     this.#server = server;
+    this.#acceptors = new ExtraAcceptors(server, BACKLOG);
     const isCrowded = () => this.#sockets.size >= limits.largeReadBuffersMax;
     useSmallReadBuffers(server, isCrowded, limits.handshakeTimeoutMs);
     keepChains(server);
@@ -178,12 +183,12 @@ export class SecureListener {
    * Stops accepting connections and sends GOAWAY to HTTP/2 clients. Resolves when the last connection has
    * closed.
    */
-  stopAccepting(): Promise<void> {
+  async stopAccepting(): Promise<void> {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });
     for (const connection of this.#connections) connection.goAway();
-    return closed;
+    await Promise.all([closed, this.#acceptors.close()]);
   }
 
   /** Ends what is still open. */
@@ -221,6 +226,7 @@ export class SecureListener {
 
   #track(socket: Socket): void {
     this.#sockets.add(socket);
+    if (this.#sockets.size === MANY_CONNECTIONS) this.#acceptors.start();
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.setNoDelay(true);
     socket.once("close", () => this.#sockets.delete(socket));

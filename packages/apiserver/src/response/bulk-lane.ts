@@ -5,6 +5,7 @@
  *   three lists, pieces of 128 KiB:  turn 1: a  turn 2: b  turn 3: c  turn 4: a ...
  *
  * A busy server has few turns, so the bytes grow with their length: lists then get about a quarter of it.
+ * While connections wait to be accepted, turns must be short, and only one in eight has a piece.
  */
 import type { Clock } from "@quorate/base";
 
@@ -12,16 +13,20 @@ import type { Clock } from "@quorate/base";
 const TURN_BYTES = 128 * 1024;
 /** Bound: more for each millisecond that the last turn took. Sending a megabyte takes two or three. */
 const LONG_TURN = { bytesPerMs: 96 * 1024, bytesMax: 1024 * 1024 } as const;
-/** With its frames a piece fits one block of its connection: several would be copied into one. */
+const HELD_BACK_TURNS = 8;
+/** With its frame headers, a piece fits the bytes of a short turn and a pooled block of that size. */
 export const PIECE_BYTES_MAX = TURN_BYTES - 2 * 1024;
 
 /** The lane of one event loop. */
 export class BulkLane {
+  /** Set while connections wait to be accepted. */
+  isHeldBack = false;
   readonly #waiting: { readonly bytes: number; readonly go: () => void }[] = [];
   readonly #clock: Pick<Clock, "now">;
   #spentBytes = 0;
   #turnBytes = TURN_BYTES;
   #isCounting = false;
+  #skippedTurns = 0;
 
   constructor(clock: Pick<Clock, "now"> = performance) {
     this.#clock = clock;
@@ -29,10 +34,11 @@ export class BulkLane {
 
   /** Undefined where a piece may be sent at once; else resolves in the turn in which it may. */
   next(bytes: number): Promise<void> | undefined {
-    if (this.#waiting.length === 0 && this.#hasRoom(bytes)) {
+    if (this.#waiting.length === 0 && this.#hasRoom(bytes) && !this.isHeldBack) {
       this.#spend(bytes);
       return undefined;
     }
+    this.#spend(0);
     return new Promise((go) => this.#waiting.push({ bytes, go }));
   }
 
@@ -49,7 +55,11 @@ export class BulkLane {
   }
 
   #nextTurn(lastMs: number): void {
-    const earned = this.#waiting.length > 0 ? lastMs * LONG_TURN.bytesPerMs : 0;
+    if (this.isHeldBack && this.#waiting.length > 0 && ++this.#skippedTurns % HELD_BACK_TURNS !== 0) {
+      setImmediate(() => this.#nextTurn(0));
+      return;
+    }
+    const earned = this.#waiting.length > 0 && !this.isHeldBack ? lastMs * LONG_TURN.bytesPerMs : 0;
     this.#turnBytes = Math.min(LONG_TURN.bytesMax, Math.max(TURN_BYTES, earned));
     this.#isCounting = false;
     this.#spentBytes = 0;
@@ -62,3 +72,6 @@ export class BulkLane {
     }
   }
 }
+
+/** One for all responses of this thread. */
+export const bulkLane = new BulkLane();

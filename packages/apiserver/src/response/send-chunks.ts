@@ -7,12 +7,9 @@ import { constants, createGzip, type Gzip } from "node:zlib";
 import { guardStream } from "@quorate/base";
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
-import { BulkLane } from "./bulk-lane.ts";
+import { bulkLane } from "./bulk-lane.ts";
 import { canGzipShared, gzipShared } from "./gzip-shared.ts";
 import { untilReady } from "./slow-client.ts";
-
-/** One for all responses of this thread. */
-const lane = new BulkLane();
 
 /** A piece of a body, or the promise of one that is made in another thread. */
 export type Chunk = Buffer | Promise<Buffer>;
@@ -62,7 +59,7 @@ async function pump(
 ): Promise<void> {
   for (const next of chunks) {
     const chunk = next instanceof Promise ? await next : next;
-    await lane.next(chunk.length);
+    await bulkLane.next(chunk.length);
     if (sink.destroyed) return;
     exchange.bytesSent += chunk.length;
     if (!target.write(chunk, (error) => error ?? giveBlocks([chunk]))) {

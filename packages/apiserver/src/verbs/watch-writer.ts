@@ -5,6 +5,7 @@
 
 import type { ResponseSink } from "@quorate/http2";
 import type { ObjectWatch, WatchEvent } from "@quorate/registry";
+import { bulkLane } from "../response/bulk-lane.ts";
 import { joinFrames } from "./join-frames.ts";
 import type { TrackedWatch } from "./watch-tracker.ts";
 
@@ -37,6 +38,7 @@ export class WatchWriter implements TrackedWatch {
   readonly #observer: WatchObserver;
   #isOver = false;
   #isCaughtUp = false;
+  #isInLane = false;
   #initialEventsSent: (() => void) | undefined;
 
   constructor(watch: ObjectWatch, sink: ResponseSink, encode: FrameEncoder, observer: WatchObserver) {
@@ -78,7 +80,7 @@ export class WatchWriter implements TrackedWatch {
 
   #sendReady(): void {
     // A stalled client: the drain of its sink comes back here.
-    if (this.#isOver || this.#sink.writableNeedDrain) return;
+    if (this.#isOver || this.#isInLane || this.#sink.writableNeedDrain) return;
     const events: WatchEvent[] = [];
     while (!this.#isOver) {
       const count = this.#watch.next(events, BATCH_EVENTS_MAX);
@@ -89,6 +91,10 @@ export class WatchWriter implements TrackedWatch {
         events.length = 0;
         if (isLast) this.end();
       }
+      if (count === BATCH_EVENTS_MAX && !this.#isCaughtUp && bulkLane.isHeldBack) {
+        void this.#waitInLane();
+        return;
+      }
       if (!goesOn) return;
       // Fewer than requested: there are no more now, or the watch calls back in a moment.
       if (count < BATCH_EVENTS_MAX) {
@@ -98,6 +104,14 @@ export class WatchWriter implements TrackedWatch {
         return;
       }
     }
+  }
+
+  /** Initial events are a list: they too give way to connections that wait to be accepted. */
+  async #waitInLane(): Promise<void> {
+    this.#isInLane = true;
+    await bulkLane.next(JOINED_BYTES_MAX);
+    this.#isInLane = false;
+    this.#pump();
   }
 
   /** False where the client is to catch up first. */
