@@ -87,6 +87,8 @@ export const RELEASE_CHANGES = {
   ClaimStatusNamePath: 36,
   /** A write of a custom resource's status gives its manager no fields of the metadata. */
   CustomStatusIgnoresMetadata: 36,
+  /** A write of a ServiceCIDR's status gives its manager no fields of the spec or the metadata. */
+  ServiceCIDRStatusResets: 36,
   /** A Workload has podGroupTemplates, as in v1alpha2, instead of podGroups. */
   PodGroupTemplates: 36,
   /** A CSIDriver has the field preventPodSchedulingIfMissing. */

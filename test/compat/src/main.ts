@@ -9,7 +9,7 @@ import { stringifyExact } from "./exact-json.ts";
 import { record } from "./record.ts";
 import { isRecorded, readRecording, recordingsOf } from "./recording.ts";
 import { findPrograms } from "./start-kube-apiserver.ts";
-import { readTarget } from "./target.ts";
+import { canRun, readTarget } from "./target.ts";
 
 interface RecordFlags {
   readonly release: string;
@@ -28,6 +28,14 @@ interface CheckFlags extends RecordFlags {
 function wholeNumber(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError("it must be a whole number");
   return Number(text);
+}
+
+/** Leaves out the files whose flags the release's kube-apiserver can't run with, and names them. */
+async function runnable(files: readonly CaseFile[], { release }: RecordFlags): Promise<CaseFile[]> {
+  const version = await readTarget(release);
+  const left = files.filter(({ profile }) => !canRun(profile, version)).map(({ name }) => name);
+  if (left.length > 0) console.log(`left out, as emulation allows no alpha gates: ${left.join(", ")}`);
+  return files.filter(({ name }) => !left.includes(name));
 }
 
 async function printCheck(files: readonly CaseFile[], recordings: string, flags: CheckFlags): Promise<void> {
@@ -59,8 +67,14 @@ async function recordFiles(
 
 async function runCheck(filters: string[], flags: CheckFlags): Promise<void> {
   const { seed, scale } = flags;
-  if (seed === undefined) return printCheck(await loadCaseFiles(filters), recordingsOf(flags.release), flags);
-  const files = await loadCaseFiles(filters.length === 0 ? ["generated"] : filters, { seed, scale });
+  if (seed === undefined)
+    return printCheck(
+      await runnable(await loadCaseFiles(filters), flags),
+      recordingsOf(flags.release),
+      flags,
+    );
+  const generated = await loadCaseFiles(filters.length === 0 ? ["generated"] : filters, { seed, scale });
+  const files = await runnable(generated, flags);
   const folder = join(CACHE, "seeds", `${flags.release}-${seed}-${scale}`);
   const missing = files.filter((file) => !isRecorded(folder, file));
   if (missing.length > 0) await recordFiles(missing, flags, folder);
@@ -68,7 +82,7 @@ async function runCheck(filters: string[], flags: CheckFlags): Promise<void> {
 }
 
 async function runRecord(filters: string[], flags: RecordFlags): Promise<void> {
-  const files = await loadCaseFiles(filters);
+  const files = await runnable(await loadCaseFiles(filters), flags);
   if (!(await recordFiles(files, flags))) process.exitCode = 1;
 }
 

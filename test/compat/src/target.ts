@@ -10,6 +10,8 @@ import { readServedApi } from "@quorate/server/read-served-api";
 import type { Profile } from "./profile.ts";
 
 const GATES_FLAG = "--feature-gates=";
+/** With GenericWorkload, kube-apiserver 1.36 never gets ready unless it serves this version. */
+const WORKLOADS_OF_1_36 = "--runtime-config=scheduling.k8s.io/v1alpha2=true";
 
 /** Reads `1.35`, or `1.37-as-1.35` for an emulated version. Throws for a version that is not served. */
 export async function readTarget(name: string): Promise<EffectiveVersion> {
@@ -21,6 +23,11 @@ export async function readTarget(name: string): Promise<EffectiveVersion> {
 /** The inverse of `readTarget`. */
 export function targetName({ release, emulated }: EffectiveVersion): string {
   return versionText(release) + (emulated === release ? "" : `-as-${versionText(emulated)}`);
+}
+
+/** Under emulation kube-apiserver does not get ready with alpha gates: their plugins watch later API versions. */
+export function canRun({ alpha, flags = [] }: Profile, { release, emulated }: EffectiveVersion): boolean {
+  return release === emulated || !(alpha || flags.some((flag) => flag.includes("GenericWorkload=true")));
 }
 
 /** A profile as a target can take it: kube-apiserver exits on a gate that it lacks, or has locked. */
@@ -44,6 +51,7 @@ export async function profileFor(profile: Profile, version: EffectiveVersion): P
     flags: [
       ...flags.filter((flag) => !flag.startsWith(GATES_FLAG)),
       ...(gates.length > 0 ? [GATES_FLAG + gates.join()] : []),
+      ...(version.emulated === 36 && named.includes("GenericWorkload=true") ? [WORKLOADS_OF_1_36] : []),
       ...(version.emulated === version.release ? [] : [`--emulated-version=${emulatedVersion}`]),
     ],
   };

@@ -83,7 +83,13 @@ function resetPaths(resource: ResourceTable, subresource: string, gates: Feature
   const kind = `${resource.group}/${resource.kind}`;
   const special = SPECIAL[`${kind} ${subresource}`];
   if (special !== undefined) return special;
-  if (kind === "networking.k8s.io/ServiceCIDR" && !gates.isEnabled("ServiceCIDRStatusFieldWiping")) return [];
+  if (kind === "networking.k8s.io/ServiceCIDR") {
+    const isReset =
+      subresource === "status"
+        ? gates.hasChange("ServiceCIDRStatusResets")
+        : gates.isEnabled("ServiceCIDRStatusFieldWiping");
+    if (!isReset) return [];
+  }
   if (subresource !== "status") return resource.hasStatus ? ["status"] : [];
   if (kind === "resource.k8s.io/ResourceClaim" && !gates.hasChange("ClaimStatusIgnoresMetadata"))
     return ["spec"];
