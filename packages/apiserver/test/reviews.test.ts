@@ -76,6 +76,7 @@ test("a review that makes no sense is a 422", async (t) => {
   const send = (metadata: object) =>
     admin.post(`/apis/${AUTHORIZATION}/selfsubjectaccessreviews`, { ...own, metadata });
   t.regex((await send({ name: "mine" })).json.message, /metadata: Invalid value: .*must be empty$/);
+  t.is((await send({ generation: 5 })).status, 422);
   t.is((await send({ creationTimestamp: null, labels: {} })).status, 201);
 });
 

@@ -115,6 +115,8 @@ export const RELEASE_CHANGES = {
   ShareProcessNamespacePath: 37,
   /** Each immutable field of a StatefulSet has its own error, instead of one for the spec. */
   StatefulSetImmutableErrors: 37,
+  /** An update of a Job is not validated as a create too: it may change the generated labels. */
+  JobUpdateOnly: 37,
   /** A container's status may have a UID above 2^31 - 1. */
   UnsignedStatusUID: 37,
   /** A CRD with a set of objects or lists gets a warning. */

@@ -22,6 +22,10 @@ export default cases({}, (c) => {
   const driver = c.kind({ apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", spec: {} });
   driver.apply("a field of 1.35, applied", { "": driver.base, "spec.tokenRequests": [{ audience: "a" }], "spec.serviceAccountTokenInSecrets": true });
 
+  const job = c.kind({ apiVersion: "batch/v1", kind: "Job", spec: { suspend: true, template: { spec: { containers, restartPolicy: "Never" } } } }).at("spec.template.metadata");
+  job.update("a suspended Job changes a generated label", { "labels[job-name]": "other" });
+  job.update("a suspended Job loses a generated label", { "labels[batch.kubernetes.io/job-name]": undefined });
+
   const service = c.kind({ apiVersion: "v1", kind: "Service", spec: { ports: [{ port: 80 }] } });
   service.create("name that starts with a digit", { "metadata.name": "1st" });
   service.create("deprecated values", { "spec.externalIPs": ["192.0.2.1"], "spec.trafficDistribution": "PreferClose" });

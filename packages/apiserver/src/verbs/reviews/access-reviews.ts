@@ -99,7 +99,9 @@ async function decide(
 function metadataErrors({ metadata }: KubernetesObject, isNamespaced: boolean): FieldError[] {
   const { managedFields, namespace, ...rest } = metadata;
   // Clients in Go send a creationTimestamp of null.
-  const isEmpty = Object.values(rest).every((value) => !value || Object.keys(value).length === 0);
+  const isEmpty = Object.values(rest).every(
+    (value) => !value || (typeof value === "object" && Object.keys(value).length === 0),
+  );
   if (isEmpty && (isNamespaced || !namespace)) return [];
   const shown = metadata as unknown as JsonObject;
   return [invalid("metadata", shown, isNamespaced ? "must be empty except for namespace" : "must be empty")];

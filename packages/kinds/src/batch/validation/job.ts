@@ -28,7 +28,8 @@ const IMMUTABLE_FIELDS = [
 export const validateJob: WriteValidator<Job> = (job, current, context) => {
   const errors = new FieldErrors(context.gates);
   const { spec } = job;
-  if (!current && !spec.manualSelector) validateGeneratedSelector(job, errors);
+  if (spec.selector && !spec.manualSelector && !(current && context.gates.hasChange("JobUpdateOnly")))
+    validateGeneratedSelector(job, current, errors);
   validateJobSpec(spec, "spec", errors, { context, current: current?.spec });
   if (!spec.selector) errors.required("spec.selector");
   if (validateSelectorSyntax(spec.selector, errors))
@@ -56,13 +57,18 @@ function validatePodHostnames({ metadata: { name = "" }, spec }: Job, errors: Fi
 }
 
 /** The client may not contradict the generated labels, or select by others. */
-function validateGeneratedSelector(job: Job, errors: FieldErrors): void {
+function validateGeneratedSelector(job: Job, current: Job | undefined, errors: FieldErrors): void {
   const { selector, template } = job.spec;
   const { labels = {} } = template.metadata;
   const expected = generatedLabels(job);
+  // Jobs from before 1.27 lack the labels with a prefix.
+  const prefixed = Object.keys(expected).filter((key) => key.includes("/"));
+  if (current && !prefixed.every((key) => current.spec.template.metadata.labels?.[key] !== undefined))
+    for (const key of prefixed) delete expected[key];
   for (const [key, value] of Object.entries(expected)) {
-    if (labels[key] === value) continue;
-    errors.invalid(`spec.template.metadata.labels[${key}]`, labels, `must be '${value}'`);
+    const field = `spec.template.metadata.labels[${key}]`;
+    if (labels[key] === undefined) errors.required(field, `must be '${value}'`);
+    else if (labels[key] !== value) errors.invalid(field, labels, `must be '${value}'`);
   }
   if (validateSelectorSyntax(selector, new FieldErrors()) && !labelSelectorFrom(selector).matches(expected)) {
     errors.invalid("spec.selector", selector, "`selector` not auto-generated");

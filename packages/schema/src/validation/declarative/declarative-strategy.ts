@@ -59,9 +59,11 @@ export class DeclarativeStrategy extends RuleStrategy {
     });
     if (declared.length === 0) return handWritten;
     const ofBetaTags = new Set(betaErrors.map(identityOf));
-    const ofAllTags = new Set(gates.hasChange("HandWrittenTwinsRemoved") ? declared.map(identityOf) : []);
+    const ofAllTags = new Set(
+      gates.hasChange("HandWrittenTwinsRemoved") ? declared.map(strictIdentityOf) : [],
+    );
     const isTwin = (error: FieldError) =>
-      ofBetaTags.has(identityOf(error)) || (ofAllTags.has(identityOf(error)) && canBeTag(error));
+      ofBetaTags.has(identityOf(error)) || ofAllTags.has(strictIdentityOf(error));
     return handWritten.filter((error) => !isTwin(error)).concat(declared);
   }
 }
@@ -80,9 +82,11 @@ function originOf(detail: string): string {
 }
 
 const TAG_MESSAGE =
-  /regex used for validation|must be no more than \d+|must not contain dots|mutually exclusive/;
+  /regex used for validation|must be no more than \d+|must not contain dots|mutually exclusive|at most one of/;
 
-/** A stable tag need not have a twin: an Invalid error of the same field may be that of another rule. */
-function canBeTag({ type, detail }: FieldError): boolean {
-  return type !== "Invalid" || originOf(detail) !== "format" || TAG_MESSAGE.test(detail);
+/** A stable tag need not have a twin: an error of the same field and type may be that of another rule. */
+function strictIdentityOf(error: FieldError): string {
+  const { type, detail } = error;
+  const isOtherRule = type === "Invalid" && originOf(detail) === "format" && !TAG_MESSAGE.test(detail);
+  return identityOf(error) + (isOtherRule || type === "NotSupported" ? detail : "");
 }
