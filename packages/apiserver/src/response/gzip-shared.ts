@@ -2,20 +2,13 @@
  * One gzip stream (RFC 1952) of pieces that many responses share: each is deflated once and by itself, and is
  * byte-aligned, so that any of them may follow any other.
  */
-import { promisify } from "node:util";
 import zlib from "node:zlib";
+import { deflatePiece } from "./deflate-piece.ts";
 
 /** The header of a gzip stream. */
 export const GZIP_HEAD = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
 /** An empty last block, and room for checksum and length. */
 const TAIL = [3, 0, 0, 0, 0, 0, 0, 0, 0, 0];
-/** Deflates a piece fast, and ends it at a byte. */
-export const DEFLATE_OPTIONS = {
-  level: zlib.constants.Z_BEST_SPEED,
-  finishFlush: zlib.constants.Z_SYNC_FLUSH,
-};
-
-const deflate = promisify(zlib.deflateRaw);
 const deflated = new WeakMap<Buffer, Promise<Buffer>>();
 
 /** False before Node 20.15. */
@@ -29,7 +22,7 @@ export function* gzipShared(pieces: Iterable<Buffer>): Generator<Buffer | Promis
   for (const piece of pieces) {
     checksum = zlib.crc32(piece, checksum);
     length += piece.length;
-    if (!deflated.has(piece)) deflated.set(piece, deflate(piece, DEFLATE_OPTIONS));
+    if (!deflated.has(piece)) deflated.set(piece, deflatePiece(piece));
     yield deflated.get(piece)!;
   }
   yield gzipTail(checksum, length);

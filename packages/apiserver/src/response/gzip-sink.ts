@@ -1,15 +1,14 @@
 /**
  * A watch list as one gzip stream (RFC 1952), of which a client can read each write as soon as it arrives.
  *
- * Deviation: only the initial events are deflated. Later ones are sent as stored blocks: they are shared by
- * all watchers, and deflating each for every watcher would cost more than sending it.
+ * Deviation: only the initial events are deflated, from 2 KiB on. Later ones are sent as stored blocks: they
+ * are shared by all watchers, and deflating each for every watcher would cost more than sending it.
  */
-import { promisify } from "node:util";
 import zlib from "node:zlib";
 import type { ResponseSink } from "@quorate/http2";
-import { DEFLATE_OPTIONS, GZIP_HEAD, gzipTail } from "./gzip-shared.ts";
+import { deflatePiece } from "./deflate-piece.ts";
+import { GZIP_HEAD, gzipTail } from "./gzip-shared.ts";
 
-const deflate = promisify(zlib.deflateRaw);
 /** Setting zlib up costs more than sending this: most watch lists of a kubelet have one small object. */
 const DEFLATED_BYTES_MIN = 2048;
 const STORED_BYTES_MAX = 0xffff;
@@ -91,7 +90,7 @@ export class GzipSink implements ResponseSink {
     const parts = this.#gathered.splice(0);
     const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
     this.#count(bytes);
-    const blocks = await deflate(bytes, DEFLATE_OPTIONS).catch(() => Buffer.concat(storedParts(bytes)));
+    const blocks = await deflatePiece(bytes).catch(() => Buffer.concat(storedParts(bytes)));
     if (!this.destroyed) this.#sink.write(blocks);
   }
 

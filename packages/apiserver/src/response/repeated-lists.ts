@@ -24,6 +24,8 @@ export interface ListBody {
   head(result: ListResult): Buffer;
   /** The whole body, in pooled blocks that the caller must release. */
   chunks(head: Buffer): Generator<Buffer>;
+  /** The same as a gzip stream; absent if `chunks` are to be compressed. */
+  gzipChunks?(head: Buffer): Iterable<Buffer | Promise<Buffer>>;
 }
 
 /** A list that was sent a moment ago. */

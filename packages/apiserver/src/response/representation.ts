@@ -23,13 +23,14 @@ import {
 } from "@quorate/schema";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
+import { DeflatedItems } from "./deflated-items.ts";
 import { convertedListChunks, jsonListBody, listMetadata, partialListChunks } from "./list-chunks.ts";
 import { CONTENT_TYPES, type MediaType, negotiate, type Offer, wantsPretty } from "./media-type.ts";
 import { isLargeYaml, largeYamlBody, objectBody } from "./object-body.ts";
 import { protobufListChunks } from "./protobuf-list-chunks.ts";
 import { type ListBody, RepeatedLists } from "./repeated-lists.ts";
 import { PARTIAL, partialJson, ResourceCodec } from "./resource-codec.ts";
-import { type Chunk, sendChunks, takesGzip } from "./send-chunks.ts";
+import { type Chunk, type ChunkedBody, sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
 import { prettyListChunks, yamlListChunks } from "./text-list-chunks.ts";
 
@@ -39,11 +40,7 @@ const CONVERTED_BYTES_MAX = 1 << 20;
 const ENCODING_MS = 1;
 const ENCODED_AT_ONCE = 64;
 /** A body in pieces, with its length where that is known. */
-interface Chunks {
-  readonly length?: number;
-  readonly chunks: Iterable<Chunk>;
-  readonly isShared?: boolean;
-}
+type Chunks = Omit<ChunkedBody, "contentType" | "gzip">;
 
 const PARTIAL_LIST: GroupVersionKind = { ...PARTIAL, kind: "PartialObjectMetadataList" };
 
@@ -54,12 +51,14 @@ export class Representation {
   /** Undefined: responses are never compressed. */
   readonly #gzipThresholdBytes: number | undefined;
   readonly #repeated: RepeatedLists;
+  readonly #deflated: DeflatedItems;
   readonly #codecs = new WeakMap<ResourceTable, ResourceCodec>();
 
   constructor(schema: SchemaRegistry, clock: Clock, gzipThresholdBytes: number) {
     this.#schema = schema;
     this.#clock = clock;
     this.#repeated = new RepeatedLists(clock);
+    this.#deflated = new DeflatedItems(clock);
     this.#gzipThresholdBytes = schema.gates.isEnabled("APIResponseCompression")
       ? gzipThresholdBytes
       : undefined;
@@ -208,7 +207,7 @@ export class Representation {
     const repeated = this.#repeated.find(form, items);
     if (repeated === undefined) {
       const isJson = media.encoding === "json";
-      const body = isJson ? jsonListBody(codec, items) : await this.#protobufList(result, codec, media);
+      const body = isJson ? jsonListBody(codec, items) : await this.#protobufList(result, codec, media, form);
       this.#repeated.note(form, items, body);
       return this.#sendChunks(exchange, media, chunksOf(body, result));
     }
@@ -216,18 +215,24 @@ export class Representation {
     const length = head.length + repeated.body.length;
     repeated.readers++;
     try {
-      await this.#sendChunks(exchange, media, { length, chunks: repeated.chunks(head), isShared: true });
+      await this.#sendChunks(exchange, media, {
+        length,
+        chunks: repeated.chunks(head),
+        isShared: true,
+        gzipChunks: repeated.body.gzipChunks?.(head),
+      });
     } finally {
       repeated.readers--;
     }
   }
 
   /** Bodies of unknown length are long ones. */
-  #sendChunks(exchange: Exchange, media: MediaType, { length, chunks, isShared }: Chunks): Promise<void> {
+  #sendChunks(exchange: Exchange, media: MediaType, body: Chunks): Promise<void> {
+    const { length } = body;
     if (length !== undefined) exchange.ticket?.holds(Math.min(length, STREAMED_BYTES_MAX));
     const gzip = this.#takesGzip(exchange, length);
     const contentType = CONTENT_TYPES[media.encoding];
-    return sendChunks(exchange, 200, { contentType, chunks, length, gzip, isShared });
+    return sendChunks(exchange, 200, { ...body, contentType, gzip });
   }
 
   #listChunks(exchange: Exchange, result: ListResult, codec: ResourceCodec, media: MediaType): Chunks {
@@ -250,7 +255,12 @@ export class Representation {
     return sendChunks(exchange, 200, { contentType, chunks: piecesOf(body), length: body.length, gzip });
   }
 
-  async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<ListBody> {
+  async #protobufList(
+    result: ListResult,
+    codec: ResourceCodec,
+    media: MediaType,
+    form: string,
+  ): Promise<ListBody> {
     const isPartial = media.form !== "";
     const messages: Buffer[] = [];
     let since = performance.now();
@@ -267,6 +277,7 @@ export class Representation {
       length: length - first.length,
       head: (list) => (list === result ? first : frameOf(list).head),
       chunks: (head) => protobufListChunks({ head, tail }, messages),
+      gzipChunks: (head) => this.#deflated.gzip(form, { head, items: result.items, messages, tail }),
     };
   }
 }
@@ -280,7 +291,11 @@ function needsConverting(codec: ResourceCodec, { items }: ListResult): boolean {
 
 function chunksOf(body: ListBody, result: ListResult): Chunks {
   const head = body.head(result);
-  return { length: head.length + body.length, chunks: body.chunks(head) };
+  return {
+    length: head.length + body.length,
+    chunks: body.chunks(head),
+    gzipChunks: body.gzipChunks?.(head),
+  };
 }
 
 function* piecesOf(body: Buffer): Generator<Buffer> {

@@ -23,6 +23,8 @@ export interface ChunkedBody {
   readonly gzip: boolean;
   /** Other responses have the same chunks, which never change and are no promises. */
   readonly isShared?: boolean;
+  /** The same body as a gzip stream, if there is a cheaper way to it than to compress `chunks`. */
+  readonly gzipChunks?: Iterable<Chunk>;
 }
 
 /** Resolves when the last piece has been handed to the connection, or the client has gone. */
@@ -38,6 +40,7 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
     sink.end();
     return;
   }
+  if (body.gzip && body.gzipChunks && canGzipShared) return pump(exchange, body.gzipChunks, sink, sink);
   if (body.gzip && body.isShared && canGzipShared)
     return pump(exchange, gzipShared(body.chunks as Iterable<Buffer>), sink, sink);
   const target = body.gzip ? gzipInto(sink) : sink;

@@ -1,0 +1,54 @@
+import { gunzipSync } from "node:zlib";
+import { ManualClock, seededRandom } from "@quorate/base";
+import type { StoredObject } from "@quorate/registry";
+import test from "ava";
+import { DeflatedItems } from "../src/response/deflated-items.ts";
+import { protobufListChunks } from "../src/response/protobuf-list-chunks.ts";
+
+const [head, tail] = [Buffer.from("head"), Buffer.from("tail")];
+let serial = 0;
+
+const objectOf = (bytes: number) => ({ message: Buffer.alloc(bytes, `object ${serial++} `) }) as StoredObject;
+
+/** Also returns whether the stream decompresses to the list. */
+async function send(cache: DeflatedItems, items: readonly StoredObject[], form = "v1") {
+  const messages = items.map(({ message }) => message!);
+  const chunks: Buffer[] = [];
+  for (const chunk of cache.gzip(form, { head, items, messages, tail })) chunks.push(await chunk);
+  const plain = Buffer.concat([...protobufListChunks({ head, tail }, messages)]);
+  return { chunks, isRight: gunzipSync(Buffer.concat(chunks)).equals(plain) };
+}
+
+test("lists decompress to their objects through updates, inserts, deletions, pages and selectors", async (t) => {
+  const random = seededRandom(7);
+  const below = (limit: number) => Math.floor(random.next() * limit);
+  const cache = new DeflatedItems(new ManualClock());
+  const next = () => objectOf([1, 300, 9_000, 9_000, 40_000, 200_000][below(6)]!);
+  const items = Array.from({ length: 60 }, next);
+  for (let round = 0; round < 60; round++) {
+    items.splice(below(items.length), below(3), ...Array.from({ length: below(3) }, next));
+    const from = below(items.length);
+    const listed = [items, items.slice(from, from + below(20)), items.filter(() => below(5) > 0)][round % 3]!;
+    const both = await Promise.all([send(cache, listed), send(cache, items)]);
+    t.true(
+      both.every(({ isRight }) => isRight),
+      `round ${round}`,
+    );
+  }
+});
+
+test("only the run of a changed object is compressed again, for two minutes and in the same form", async (t) => {
+  const clock = new ManualClock();
+  const cache = new DeflatedItems(clock);
+  const items = Array.from({ length: 200 }, () => objectOf(8_000));
+  const { chunks: first } = await send(cache, items);
+  const fresh = async (form?: string) =>
+    (await send(cache, items, form)).chunks.filter((chunk) => !first.includes(chunk)).length;
+  const ofFrame = await fresh();
+  items[100] = objectOf(8_000);
+  t.deepEqual([ofFrame, await fresh(), await fresh("partial")], [3, 4, first.length - 1]);
+  clock.advance(120_000);
+  t.is(await fresh(), first.length - 1);
+  clock.advance(120_000);
+  t.is(clock.pendingTimers(), 0);
+});
