@@ -87,6 +87,13 @@ test("while connections queue, lists and watches wait, and after two seconds sta
   t.deepEqual([served.length, lane.isHeldBack], [38, false]);
   await turns(5, false);
   t.deepEqual(served, Array(100).fill("/pods?a=b&watch=1"));
+  served.length = 0;
+  for (let i = 0; i < 40; i++) send("GET", "/after-handshake?watch=1");
+  await turns(1, false);
+  t.is(served.length, 32);
+  clock.advance(2_000);
+  send("GET", "/later?watch=1");
+  t.is(served.at(-1), "/later?watch=1");
 });
 
 test("with extra acceptors a server takes 16 connections in one turn, and leaves its port when closed", async (t) => {

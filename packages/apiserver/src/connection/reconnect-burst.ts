@@ -16,6 +16,8 @@ const DELAY_MS = 2_000;
 const STARTED_MAX = 32;
 /** The same while connections queue, for each one that the turn has accepted. */
 const STARTED_PER_CONNECTION = 2;
+/** The lists of a burst arrive after its handshakes: for this long they still start STARTED_MAX at a time. */
+const AFTERMATH_MS = 2_000;
 const COLLECTION_QUERY = /[?&](watch|limit|fieldSelector|labelSelector)=/;
 
 interface Delayed {
@@ -33,6 +35,8 @@ export class ReconnectBurst {
   #started = 0;
   #inARow = 0;
   #accepted = 0;
+  /** 0 unless a burst is under way or has just ended. */
+  #pacedUntilMs = 0;
   #isScheduled = false;
 
   /** `serve` must not throw. */
@@ -54,9 +58,10 @@ export class ReconnectBurst {
 
   /** Serves the request, now or later. */
   readonly request = (request: RequestStream): void => {
-    const isCrowded = this.#inARow >= BURST_CONNECTIONS;
-    if (isCrowded && request.method === "GET" && COLLECTION_QUERY.test(request.url ?? "")) {
+    if (this.#pacedUntilMs > 0 && this.#clock.now() >= this.#pacedUntilMs) this.#pacedUntilMs = 0;
+    if (this.#pacedUntilMs > 0 && request.method === "GET" && COLLECTION_QUERY.test(request.url ?? "")) {
       this.#delayed.push({ request, untilMs: this.#clock.now() + DELAY_MS });
+      this.#schedule();
     } else this.#serve(request);
   };
 
@@ -74,6 +79,7 @@ export class ReconnectBurst {
     this.#inARow = accepted > 0 ? this.#inARow + accepted : 0;
     const isCrowded = this.#inARow >= BURST_CONNECTIONS;
     this.#lane.isHeldBack = isCrowded;
+    if (isCrowded) this.#pacedUntilMs = this.#clock.now() + AFTERMATH_MS;
     const dueMs = isCrowded ? this.#clock.now() : Number.POSITIVE_INFINITY;
     let left = isCrowded ? STARTED_PER_CONNECTION * accepted : STARTED_MAX;
     while (left > 0 && this.#started < this.#delayed.length) {
