@@ -19,7 +19,7 @@ async function send(cache: DeflatedItems, items: readonly StoredObject[], form =
   return { chunks, isRight: gunzipSync(Buffer.concat(chunks)).equals(plain) };
 }
 
-test("lists decompress to their objects through updates, inserts, deletions, pages and selectors", async (t) => {
+test("lists decompress to their objects through changes, pages and selectors", async (t) => {
   const random = seededRandom(7);
   const below = (limit: number) => Math.floor(random.next() * limit);
   const cache = new DeflatedItems(new ManualClock());
@@ -37,7 +37,7 @@ test("lists decompress to their objects through updates, inserts, deletions, pag
   }
 });
 
-test("only the run of a changed object is compressed again, for two minutes and in the same form", async (t) => {
+test("for two minutes, only the run of a changed object is compressed again", async (t) => {
   const clock = new ManualClock();
   const cache = new DeflatedItems(clock);
   const items = Array.from({ length: 200 }, () => objectOf(8_000));

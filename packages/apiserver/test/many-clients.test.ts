@@ -53,7 +53,7 @@ test("more watches than one turn visits are all served, and one without a timeou
   t.deepEqual(endless.seen, ["bookmark 60", "end 61"]);
 });
 
-test("while connections queue, lists and watches wait, and after two seconds start two at a time", async (t) => {
+test("while connections queue, lists and watches wait, and then start a few at a time", async (t) => {
   const clock = new ManualClock();
   const served: string[] = [];
   const lane = { isHeldBack: false };
@@ -96,7 +96,7 @@ test("while connections queue, lists and watches wait, and after two seconds sta
   t.is(served.at(-1), "/later?watch=1");
 });
 
-test("with extra acceptors a server takes 16 connections in one turn, and leaves its port when closed", async (t) => {
+test("extra acceptors take 16 connections in one turn, and leave the port when closed", async (t) => {
   const sockets: Socket[] = [];
   let [inTurn, inTurnMax] = [0, 0];
   const server = createServer((socket) => {

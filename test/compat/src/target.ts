@@ -25,7 +25,7 @@ export function targetName({ release, emulated }: EffectiveVersion): string {
   return versionText(release) + (emulated === release ? "" : `-as-${versionText(emulated)}`);
 }
 
-/** Under emulation kube-apiserver does not get ready with alpha gates: their plugins watch later API versions. */
+/** Under emulation kube-apiserver does not get ready with alpha gates. */
 export function canRun({ alpha, flags = [] }: Profile, { release, emulated }: EffectiveVersion): boolean {
   return release === emulated || !(alpha || flags.some((flag) => flag.includes("GenericWorkload=true")));
 }

@@ -1,7 +1,7 @@
 /**
- * Node accepts one connection per turn of the event loop and file descriptor: twenty a second on a server whose
- * turns take 50 ms. Duplicates of the listening socket accept as many more. Node has no `dup`, but a socket that
- * another process sends back arrives as a new descriptor.
+ * Node accepts one connection per turn of the event loop and file descriptor: twenty a second on a server
+ * whose turns take 50 ms. Duplicates of the listening socket accept as many more. Node has no `dup`, but a
+ * socket that another process sends back arrives as a new descriptor.
  */
 import { type ChildProcess, type SendHandle, spawn } from "node:child_process";
 import cluster from "node:cluster";

@@ -38,6 +38,7 @@ export class BulkLane {
       this.#spend(bytes);
       return undefined;
     }
+    // Makes sure that a next turn is scheduled.
     this.#spend(0);
     return new Promise((go) => this.#waiting.push({ bytes, go }));
   }

@@ -3,7 +3,7 @@
  * resource. Few objects change between two lists, and after a failover all controllers list at once, so most
  * runs are sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent.
  *
- * Bound: all runs are dropped after BYTES_MAX of them, and TTL_MS after the first. A run keeps no object alive.
+ * Bound: all runs are dropped after BYTES_MAX of them, and TTL_MS after the first. None retains an object.
  */
 import zlib from "node:zlib";
 import type { Clock } from "@quorate/base";
