@@ -1,7 +1,7 @@
 /** What takes long to download or build is kept under node_modules/.cache, whole or not at all. */
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The cache directory; `QUORATE_CONFORMANCE_CACHE` names another. */
@@ -13,7 +13,7 @@ export const CACHE =
 export async function cached(name: string, make: (path: string) => Promise<unknown>): Promise<string> {
   const path = join(CACHE, name);
   if (existsSync(path)) return path;
-  await mkdir(CACHE, { recursive: true });
+  await mkdir(dirname(path), { recursive: true });
   const partial = `${path}.${process.pid}`;
   try {
     await make(partial);

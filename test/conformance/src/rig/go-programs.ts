@@ -44,8 +44,8 @@ export function programsIn(directories: readonly string[]): Programs {
     if (given !== undefined) return given;
     if (name === "etcd") return (await buildReferences(note, ["etcd"])).etcd;
     if (name === "kube-apiserver") return (await buildReferences(note, ["apiserver"])).apiserver;
-    // Ginkgo takes only a file whose name ends in `.test`.
-    return cached(`${KUBERNETES_RELEASE}-${name}`, async (output) => {
+    // The file keeps the program's name: Ginkgo goes by it, and so do the nodes' links.
+    return cached(join(KUBERNETES_RELEASE, name), async (output) => {
       note(`building ${name} from its Go modules; this can take minutes`);
       const verb = name === "e2e.test" ? ["test", "-c", "-vet=off"] : ["build"];
       const flags = ["-ldflags", `-s -w ${LINKER_FLAGS.join(" ")}`, "-o", output];
