@@ -22,6 +22,7 @@ const UNUSUAL = /[^\t\x20-\x7e]/;
 const FORBIDDEN = /[^\t\x20-\x7e\x80-\xff]/;
 /** The size overhead of a field. */
 const FIELD_OVERHEAD = 32;
+const NO_BLOCK = Buffer.alloc(0);
 const STATIC_SIZE = STATIC_TABLE.length;
 
 /** A field as the tables hold it. */
@@ -49,7 +50,7 @@ export class HpackDecoder {
   readonly #dynamic: Entry[] = [];
   #tableBytes = 0;
   #tableMax = TABLE_BYTES_MAX;
-  #block: Buffer = Buffer.alloc(0);
+  #block: Buffer = NO_BLOCK;
   #at = 0;
   #fault: HeaderFault | undefined;
   readonly #headerBytesMax: number;
@@ -88,6 +89,8 @@ export class HpackDecoder {
       if (bytes <= this.#headerBytesMax) fields.push(entry.field);
       else this.#fault ??= "too large";
     }
+    // The block is a slice of Node's buffer pool: each quiet connection would keep 64 KiB.
+    this.#block = NO_BLOCK;
     return fields;
   }
 

@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import test from "ava";
 import { CompressionError, decodeHuffman, HeaderBlock, HpackDecoder } from "../src/index.ts";
 
@@ -114,4 +116,14 @@ test("values are UTF-8, and count in the header table as the bytes that they are
     ["a", filler],
   ]);
   t.throws(() => decoder.decode(Buffer.of(0x80 | 64)), { instanceOf: CompressionError });
+});
+
+test("a decoder does not keep the memory of its last block", async (t) => {
+  setFlagsFromString("--expose-gc");
+  const decoder = new HpackDecoder(1024);
+  const memory = new WeakRef(new ArrayBuffer(1));
+  t.deepEqual(decoder.decode(Buffer.from(memory.deref()!).fill(0x82)), [[":method", "GET"]]);
+  await new Promise(setImmediate);
+  runInNewContext("gc")();
+  t.deepEqual([memory.deref(), decoder.fault], [undefined, undefined]);
 });
