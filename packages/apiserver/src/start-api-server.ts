@@ -101,8 +101,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     : (request: RequestStream) => request;
   const serve = (request: RequestStream) => void chain.run(new Exchange(read(request), clock));
   const { rules = {} } = options;
-  logConnectionLimits((message) => log("warn", message));
-  const listener = new SecureListener(options.tls, limits, serve, { times: connections, rules });
+  const warn = (message: string) => log("warn", message);
+  logConnectionLimits(warn);
+  const listener = new SecureListener(options.tls, limits, serve, { times: connections, rules, warn });
   await services.ready();
   const port = await listener.listen(options.listen.host, options.listen.port).catch((error: unknown) => {
     flows?.stop();

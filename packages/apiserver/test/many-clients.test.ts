@@ -106,7 +106,7 @@ test("extra acceptors take 16 connections in one turn, and leave the port when c
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const dial = () => connect((server.address() as AddressInfo).port, "127.0.0.1");
-  const acceptors = new ExtraAcceptors(server, 511);
+  const acceptors = new ExtraAcceptors(server, 511, t.fail);
   t.teardown(() => Promise.all([acceptors.close(), server.close()]));
   acceptors.start();
   for (let round = 1; inTurnMax < 16 && round < 100; round++) {
@@ -123,6 +123,19 @@ test("extra acceptors take 16 connections in one turn, and leave the port when c
   let tries = 0;
   while (!(await isRefused()) && ++tries < 50) await sleep(100);
   t.true(tries < 50);
+});
+
+test.serial("a server that can't start the process for its extra acceptors says so", async (t) => {
+  const server = createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { execPath } = process;
+  const warned = Promise.withResolvers<string>();
+  const acceptors = new ExtraAcceptors(server, 511, warned.resolve);
+  t.teardown(() => Promise.all([acceptors.close(), server.close()]));
+  process.execPath = `${execPath}-missing`;
+  acceptors.start();
+  process.execPath = execPath;
+  t.regex(await warned.promise, /could not duplicate the listening socket/);
 });
 
 test("Node keeps a socket's copy of the ALPN protocols where it is dropped", (t) => {

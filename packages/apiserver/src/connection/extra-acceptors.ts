@@ -6,6 +6,7 @@
 import { type ChildProcess, type SendHandle, spawn } from "node:child_process";
 import cluster from "node:cluster";
 import { createServer, type Server } from "node:net";
+import { messageOf } from "@quorate/base";
 
 const DUPLICATES = 15;
 const SEND_BACK = `process.on("message", (left, socket) => {
@@ -18,21 +19,24 @@ const SPAWN_TIMEOUT_MS = 30_000;
 export class ExtraAcceptors {
   readonly #server: Server;
   readonly #backlog: number;
+  readonly #warn: (message: string) => void;
   readonly #acceptors: Server[] = [];
   #child: ChildProcess | undefined;
   #isStarted = false;
   #isClosed = false;
 
-  constructor(server: Server, backlog: number) {
+  constructor(server: Server, backlog: number, warn: (message: string) => void) {
+    this.#warn = warn;
     this.#server = server;
     this.#backlog = backlog;
   }
 
-  /** Acts once. If no process can be started, the server goes on by itself. */
+  /** Acts once. If no process can be started, it warns, and the server goes on by itself. */
   start(): void {
     const socket = (this.#server as { _handle?: SendHandle })._handle;
     // An API worker does not accept: its connections are handed to it.
-    if (this.#isStarted || !socket || cluster.isWorker || process.platform === "win32") return;
+    if (this.#isStarted || this.#isClosed || !socket) return;
+    if (cluster.isWorker || process.platform === "win32") return;
     this.#isStarted = true;
     try {
       this.#child = spawn(process.execPath, ["-e", SEND_BACK], {
@@ -41,11 +45,21 @@ export class ExtraAcceptors {
         timeout: SPAWN_TIMEOUT_MS,
       });
       this.#child.on("error", () => {});
+      this.#child.on("close", (code, signal) => this.#ended(`it ended with ${signal ?? `code ${code}`}`));
       this.#child.on("message", (_, duplicate) => duplicate && this.#listenOn(duplicate));
       this.#child.send(DUPLICATES, socket);
-    } catch {
-      this.#child?.kill();
+    } catch (error) {
+      if (this.#child) this.#child.kill();
+      else this.#ended(messageOf(error));
     }
+  }
+
+  #ended(how: string): void {
+    if (this.#isClosed || this.#acceptors.length > 0) return;
+    this.#warn(
+      `a child process of ${process.execPath} could not duplicate the listening socket (${how}): hundreds of ` +
+        "clients that reconnect at once will wait for seconds. Allow this server to start one process",
+    );
   }
 
   #listenOn(duplicate: object): void {
@@ -58,7 +72,6 @@ export class ExtraAcceptors {
 
   /** Stops accepting; resolves when the connections that were accepted here have closed. */
   async close(): Promise<void> {
-    this.#isStarted = true;
     this.#isClosed = true;
     this.#child?.kill();
     await Promise.all(this.#acceptors.splice(0).map((one) => new Promise((resolve) => one.close(resolve))));

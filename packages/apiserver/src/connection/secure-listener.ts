@@ -64,6 +64,7 @@ export interface ListenerOptions {
   /** Is notified of every connection. */
   readonly times?: ConnectionTimes;
   readonly rules?: ServingRules;
+  readonly warn?: (message: string) => void;
 }
 
 /** Owns the port and every connection on it. */
@@ -80,7 +81,7 @@ export class SecureListener {
     tls: TlsMaterial,
     limits: Limits,
     handler: RequestHandler,
-    { times, rules = {} }: ListenerOptions = {},
+    { times, rules = {}, warn = () => {} }: ListenerOptions = {},
   ) {
     this.#rules = rules;
     this.#named = this.#namedOf(tls);
@@ -109,7 +110,7 @@ export class SecureListener {
       (request, response) => serveHttp1(request, response, false),
     );
     this.#server = server;
-    this.#acceptors = new ExtraAcceptors(server, BACKLOG);
+    this.#acceptors = new ExtraAcceptors(server, BACKLOG, warn);
     const isCrowded = () => this.#sockets.size >= limits.largeReadBuffersMax;
     useSmallReadBuffers(server, isCrowded, limits.handshakeTimeoutMs);
     keepChains(server);
