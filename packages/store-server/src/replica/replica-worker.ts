@@ -24,6 +24,8 @@ const { settings, surface, socket, port } = workerData as ReplicaWorkerData;
 
 /** The shutdown grace period for in-flight etcd requests. */
 const API_GRACE_MS = 1_000;
+/** The watch cache is about to read all of the state: a shrunk heap would be collected nonstop meanwhile. */
+const LARGE_STATE_BYTES = 256 << 20;
 
 function tell(message: ReplicaWorkerMessage): void {
   parentPort?.postMessage(message);
@@ -104,7 +106,7 @@ async function main(): Promise<void> {
     later: socket && pausedScheduler,
   });
   keepCompiledCode();
-  await giveBackMemory();
+  if (replica.store.valueBytes < LARGE_STATE_BYTES) await giveBackMemory();
   tell({ type: "ready", id: replica.id, clusterId: replica.options.clusterId });
 }
 
