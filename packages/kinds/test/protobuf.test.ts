@@ -84,11 +84,11 @@ test("a stored message gives the JSON, the values and the bytes that decoding it
     t.deepEqual(messages.encode(changed[0]!), messages.encode(changed[1]!));
     // Keys such as "1" come first in a JavaScript object.
     t.is(
-      objectJson(JSON.parse(messages.json(message).toString())),
+      objectJson(JSON.parse(messages.peekJson(message).toString())),
       objectJson(JSON.parse(objectJson(object))),
     );
     t.deepEqual(
-      JSON.parse(messages.metadataJson(message).toString()),
+      JSON.parse(messages.peekMetadataJson(message).toString()),
       JSON.parse(objectJson(whole.metadata)),
     );
     for (const [name, value] of Object.entries(whole.metadata as JsonObject)) {

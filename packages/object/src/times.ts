@@ -67,27 +67,29 @@ function calendarText(ms: number): string {
   return `${dateText(days)}T${clock}`;
 }
 
-const RFC3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(\.\d+)?(?:Z|([+-])(\d{2}):(\d{2}))$/;
+const RFC3339 = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?(?:Z|([+-])(\d{2}):(\d{2}))$/;
 const MONTH_DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+function twoDigits(text: string, at: number): number {
+  return (text.charCodeAt(at) - 0x30) * 10 + text.charCodeAt(at + 1) - 0x30;
+}
 
 /** Milliseconds since the epoch, NaN if the string is not an RFC 3339 time. */
 export function parseTime(text: string): number {
   const match = RFC3339.exec(text);
   if (!match) return Number.NaN;
-  const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number) as [
-    number,
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
+  const year = twoDigits(text, 0) * 100 + twoDigits(text, 2);
+  const month = twoDigits(text, 5);
+  const day = twoDigits(text, 8);
+  const hour = twoDigits(text, 11);
+  const minute = twoDigits(text, 14);
+  const second = twoDigits(text, 17);
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   const dayMax = month === 2 && !isLeap ? 28 : (MONTH_DAYS[month - 1] ?? 0);
   if (day < 1 || day > dayMax || hour > 23 || minute > 59 || second > 59) return Number.NaN;
-  const offset = match[8] ? (Number(match[9]) * 60 + Number(match[10])) * (match[8] === "-" ? -1 : 1) : 0;
+  const offset = match[2] ? (Number(match[3]) * 60 + Number(match[4])) * (match[2] === "-" ? -1 : 1) : 0;
   const clock = (hour * 3600 + (minute - offset) * 60 + second) * 1000;
-  const fraction = match[7] ? Math.floor(Number(match[7]) * 1000) : 0;
+  const fraction = match[1] ? Math.floor(Number(match[1]) * 1000) : 0;
   return daysFromDate(year, month, day) * DAY_MS + clock + fraction;
 }
 

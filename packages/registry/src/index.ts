@@ -25,5 +25,5 @@ export type {
   WriteContext,
 } from "./resource-store.ts";
 export type { ObjectKv, StoreOverride } from "./store-backend.ts";
-export type { StoredObject } from "./stored-object.ts";
+export type { ByteSource, StoredObject } from "./stored-object.ts";
 export type { ConversionRequest, ConvertObjects } from "./versions/object-converter.ts";

@@ -44,6 +44,8 @@ export interface ObjectStoresOptions extends ObjectKv {
   readonly requireWritable?: (() => void) | undefined;
   /** Returns the observer of a resource's writes to the store; absent: they are not timed. */
   readonly observeWrites?: ((resource: ResourceTable) => WriteObserver) | undefined;
+  /** The size beyond which a resource's cache keeps its objects as deltas; default 128 MiB. */
+  readonly largeCacheBytes?: number;
 }
 
 /** Past states unused for this long are evicted: no continue request comes that late. */
@@ -103,6 +105,7 @@ class KvObjectStores implements ObjectStores {
       convert,
       requireWritable: options.requireWritable,
       observeWrites: options.observeWrites,
+      largeCacheBytes: options.largeCacheBytes,
       onChangeOf: (resource) => (isCrdResource(resource) ? (key) => crds.changed(key) : undefined),
     });
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);

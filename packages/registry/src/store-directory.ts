@@ -44,6 +44,7 @@ export interface StoreDirectoryOptions {
   /** See ObjectStoresOptions. */
   readonly requireWritable: (() => void) | undefined;
   readonly observeWrites: ((resource: ResourceTable) => WriteObserver) | undefined;
+  readonly largeCacheBytes: number | undefined;
   /** Resolves once the initial caches have loaded. */
   readonly started: () => Promise<void>;
   /** Returns the listener for changes of a resource's cache, if it has one. */
@@ -206,6 +207,7 @@ export class StoreDirectory {
       clock,
       readForeign: foreignReader(schema, resource),
       onChange: this.#options.onChangeOf(resource),
+      largeBytes: this.#options.largeCacheBytes,
     });
     let loading: Promise<void> | undefined;
     if (isLate) {
@@ -247,7 +249,8 @@ export class StoreDirectory {
       dryObject: (key: string, object: KubernetesObject) => cache.dryObject(key, object),
       cached: (key: string) => cache.tree.get(key),
       decode: (object: CachedObject, isSparse?: boolean) => {
-        if (object.message) return cache.messages!.decode(object.message, isSparse);
+        const { message } = object;
+        if (message) return cache.messages!.decode(message, isSparse);
         const { json } = object;
         return rememberStoredRawExtensions(fieldSets.parse(json.toString("utf8")), json);
       },

@@ -62,7 +62,7 @@ test(`a value read from bytes is that of the decoded object (seed ${SEED})`, (t)
     fc.property(struct, struct, key, (before, spec, name) => {
       const cached = new CachedObject("", "a", 1, Buffer.from(goJson({ metadata: before, spec })));
       t.deepEqual(cached.valueAt(`spec.${name}`), cached.decode().spec![name]);
-      t.is(cached.metadataJson.toString(), goJson(before));
+      t.is(cached.peekMetadataJson().toString(), goJson(before));
     }),
     { seed: SEED, numRuns: 300 },
   );

@@ -37,6 +37,7 @@ export {
   ENVELOPE_TAIL,
   encodeProtobuf,
   encodeWatchFrame,
+  endOfMetadata,
   hasProtobuf,
   ITEM_HEAD_BYTES_MAX,
   isProtobuf,

@@ -1,6 +1,6 @@
 /**
- * Deflates pieces of gzip streams, one after the other in the thread pool. Setting zlib up costs as much as
- * deflating 100 KB, so one stream serves all; its full flush makes each piece independent and byte-aligned.
+ * Deflates pieces of gzip streams, one after the other in the thread pool. One stream serves all, since a
+ * new one has to allocate and clear its tables; its full flush makes each piece independent and byte-aligned.
  */
 import { constants, createDeflateRaw, type DeflateRaw } from "node:zlib";
 

@@ -8,7 +8,7 @@
 import zlib from "node:zlib";
 import type { Clock } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
-import type { StoredObject } from "@quorate/registry";
+import type { ByteSource, StoredObject } from "@quorate/registry";
 import { ITEM_HEAD_BYTES_MAX } from "@quorate/schema";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
@@ -25,7 +25,7 @@ const NO_FRAME = { head: Buffer.alloc(0), tail: Buffer.alloc(0) };
 export interface EncodedList {
   readonly head: Buffer;
   readonly items: readonly StoredObject[];
-  readonly messages: readonly Buffer[];
+  readonly messages: readonly ByteSource[];
   readonly tail: Buffer;
 }
 
@@ -115,7 +115,7 @@ function findRun(runs: Runs, items: readonly StoredObject[], at: number): Run | 
 function endOfNewRun(
   runs: Runs,
   items: readonly StoredObject[],
-  messages: readonly Buffer[],
+  messages: readonly ByteSource[],
   at: number,
 ): number {
   let bytes = messages[at]!.length + ITEM_HEAD_BYTES_MAX;

@@ -84,7 +84,7 @@ export function* convertedListChunks(codec: ResourceCodec, result: ListResult): 
   out.write(listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result)));
   let before = "{";
   for (const item of result.items) {
-    const json = codec.json(item);
+    const json = codec.peekJson(item);
     out.writeText(before);
     out.write(json.subarray(codec.itemOffset(json)));
     before = ",{";
@@ -113,7 +113,7 @@ export function* partialListChunks(
   const between = Buffer.from(`},${partialHead(metaVersion)}`);
   for (const item of result.items) {
     out.write(before);
-    out.write(codec.metadataJson(item));
+    out.write(codec.peekMetadataJson(item));
     before = between;
     if (out.hasFull) yield* out.take();
   }

@@ -13,7 +13,7 @@ import {
   type KubernetesObject,
   type Status,
 } from "@quorate/object";
-import type { ListResult, StoredObject } from "@quorate/registry";
+import type { ByteSource, ListResult, StoredObject } from "@quorate/registry";
 import {
   encodeProtobuf,
   protobufListFrame,
@@ -128,7 +128,7 @@ export class Representation {
     if (encoding === "protobuf") {
       return wrapProtobuf({ ...PARTIAL, version: media.metaVersion }, codec.partialMessage(stored));
     }
-    return partialJson(codec.metadataJson(stored), media.metaVersion);
+    return partialJson(codec.peekMetadataJson(stored), media.metaVersion);
   }
 
   tableOptions(exchange: Exchange, media: MediaType): TableOptions {
@@ -262,10 +262,10 @@ export class Representation {
     form: string,
   ): Promise<ListBody> {
     const isPartial = media.form !== "";
-    const messages: Buffer[] = [];
+    const messages: ByteSource[] = [];
     let since = performance.now();
     for (const item of result.items) {
-      messages.push(isPartial ? codec.partialMessage(item) : codec.message(item));
+      messages.push(codec.listedMessage(item, isPartial));
       if (messages.length % ENCODED_AT_ONCE !== 0 || performance.now() - since < ENCODING_MS) continue;
       await nextTurn();
       since = performance.now();

@@ -15,10 +15,11 @@ import {
   type KubernetesObject,
   parseJson,
 } from "@quorate/object";
-import type { StoredObject } from "@quorate/registry";
+import type { ByteSource, StoredObject } from "@quorate/registry";
 import {
   apiVersionOf,
   encodeMessage,
+  endOfMetadata,
   type Kind,
   type ResourceTable,
   type SchemaRegistry,
@@ -28,6 +29,8 @@ import {
 const QUOTE = 0x22;
 const OPEN = Buffer.from("{");
 const CLOSE = Buffer.from("}");
+/** Room for a tag and a length. */
+const fieldHead = Buffer.alloc(6);
 
 /** Immutable; shared by all requests for the resource in this version. */
 export class ResourceCodec {
@@ -67,9 +70,14 @@ export class ResourceCodec {
     return this.#isStorage ? stored.json : stored.encoded(this.#jsonForm, this.#encodeJson);
   }
 
+  /** As `json`; to be used up before any object is read again. */
+  peekJson(stored: StoredObject): Buffer {
+    return this.#isStorage ? stored.peekJson() : this.json(stored);
+  }
+
   /** Whether `json` of an object costs nothing. */
   holdsJson(stored: StoredObject): boolean {
-    return this.#isStorage ? stored.message === undefined : stored.findEncoded(this.#jsonForm) !== undefined;
+    return this.#isStorage ? stored.holdsJson : stored.findEncoded(this.#jsonForm) !== undefined;
   }
 
   /** The object decoded in the version of the resource; a fresh copy. */
@@ -98,12 +106,22 @@ export class ResourceCodec {
   /** The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. */
   partialMessage(stored: StoredObject): Buffer {
     const message = (this.#isStorage && stored.message) || stored.findEncoded(this.#messageForm);
-    return message ? firstField(message) : stored.encoded(this.#partialForm, this.#encodePartial);
+    if (message) return message.subarray(0, endOfMetadata(message));
+    return stored.encoded(this.#partialForm, this.#encodePartial);
   }
 
-  /** The value of `metadata` in the version of the resource. Shared: must not be changed. */
-  metadataJson(stored: StoredObject): Buffer {
-    return this.#isStorage ? stored.metadataJson : Buffer.from(goJson(this.decode(stored).metadata));
+  /** `message` or `partialMessage` for a list, which must not hold a new buffer for each of its items. */
+  listedMessage(stored: StoredObject, isPartial: boolean): ByteSource {
+    const source = this.#isStorage && stored.messageSource;
+    if (!source) return isPartial ? this.partialMessage(stored) : this.message(stored);
+    if (!isPartial) return source;
+    if (!Buffer.isBuffer(source)) source.subarray(0, fieldHead.length).copy(fieldHead, 0);
+    return source.subarray(0, endOfMetadata(Buffer.isBuffer(source) ? source : fieldHead));
+  }
+
+  /** The value of `metadata` in the version of the resource. As with `peekJson`. */
+  peekMetadataJson(stored: StoredObject): Buffer {
+    return this.#isStorage ? stored.peekMetadataJson() : Buffer.from(goJson(this.decode(stored).metadata));
   }
 
   /** As `decode`, without the managed fields: up to half of an object, and in no built-in column. */
@@ -122,7 +140,7 @@ export class ResourceCodec {
     );
 
   readonly #encodePartial = (stored: StoredObject): Buffer => {
-    const metadata = parseJson(this.metadataJson(stored).toString("utf8")) as JsonObject;
+    const metadata = parseJson(this.peekMetadataJson(stored).toString("utf8")) as JsonObject;
     return encodeMessage(this.#schema.typeOf(PARTIAL), { metadata }, this.#resolve);
   };
 
@@ -144,12 +162,4 @@ export function partialHead(metaVersion: string): string {
 /** The JSON of a PartialObjectMetadata. */
 export function partialJson(metadata: Buffer, metaVersion: string): Buffer {
   return Buffer.concat([Buffer.from(partialHead(metaVersion)), metadata, CLOSE]);
-}
-
-/** The metadata is field 1 of every kind, as of PartialObjectMetadata: a tag, a varint length, the bytes. */
-function firstField(message: Buffer): Buffer {
-  let [at, length] = [1, 0];
-  do length += (message[at]! & 0x7f) * 128 ** (at - 1);
-  while (message[at++]! > 0x7f);
-  return message.subarray(0, at + length);
 }

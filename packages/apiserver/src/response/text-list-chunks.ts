@@ -36,8 +36,10 @@ export function* yamlListChunks(codec: ResourceCodec, result: ListResult): Gener
     return;
   }
   const entry = (text: string) => `- ${indented(text, "  ")}`;
-  const write: WriteItem = (item, { json }) =>
-    json.length < LARGE_YAML_BYTES ? entry(yamlText(item)) : jsonToYaml(objectJson(item)).then(entry);
+  const write: WriteItem = (item, stored) =>
+    stored.peekJson().length < LARGE_YAML_BYTES
+      ? entry(yamlText(item))
+      : jsonToYaml(objectJson(item)).then(entry);
   const items = joinTexts(codec, result.items, write, "");
   yield* pieces(`${head}items:\n`, items, tail);
 }

@@ -62,7 +62,10 @@ type Encode = (type: WatchEventType, object: StoredObject) => Buffer;
 
 function jsonFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, key: string): FrameEncoder {
   const whole: Encode = (type, object) =>
-    jsonFrame(type, form === "" ? codec.json(object) : partialJson(codec.metadataJson(object), metaVersion));
+    jsonFrame(
+      type,
+      form === "" ? codec.peekJson(object) : partialJson(codec.peekMetadataJson(object), metaVersion),
+    );
   return (event, parts) => {
     const { type, object } = event;
     if (form === "" && object.bytes >= LARGE_EVENT_BYTES && codec.holdsJson(object)) {
@@ -76,7 +79,7 @@ function protobufFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, 
   const messageOf = (object: StoredObject) =>
     form === "" ? codec.message(object) : codec.partialMessage(object);
   const whole: Encode = (type, object) => encodeWatchFrame(type, kind, messageOf(object));
-  const head: Encode = (type, object) => watchFrameHead(type, kind, messageOf(object));
+  const head: Encode = (type, object) => watchFrameHead(type, kind, codec.listedMessage(object, form !== ""));
   return (event, parts) => {
     const { object } = event;
     if (object.bytes < LARGE_EVENT_BYTES) parts.push(event.frame(key, whole));

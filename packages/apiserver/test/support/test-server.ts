@@ -99,6 +99,8 @@ export async function startTestServer(
 
 /** What controllers and a host's bootstrap would have made. */
 async function addSystemObjects(stores: ObjectStores): Promise<void> {
+  // A second server on the same store.
+  if ((await stores.store("", "namespaces").list({ namespace: "" })).items.length > 0) return;
   const context = {
     namespace: "",
     subresource: "",

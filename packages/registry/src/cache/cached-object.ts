@@ -16,7 +16,8 @@ import {
   rememberStoredRawExtensions,
 } from "@quorate/object";
 import type { FieldMask, Kind, KindVersions, StoredMessages } from "@quorate/schema";
-import type { StoredObject } from "../stored-object.ts";
+import type { ByteSource, StoredObject } from "../stored-object.ts";
+import { Delta, type DeltaEncoder } from "./delta.ts";
 import { pathOf, valueEnd } from "./json-bytes.ts";
 import { readLabels, readMessageLabels } from "./read-labels.ts";
 import {
@@ -68,7 +69,8 @@ export class CachedObject implements StoredObject {
   readonly name: string;
   readonly revision: number;
   /** As served; if `#foreign` is set, as another server stored them. */
-  #bytes: Buffer;
+  #held: Buffer | Delta;
+  #base: Buffer | undefined;
   #foreign: ForeignReader | undefined;
   /** Set if the bytes are a protobuf message. */
   #messages: StoredMessages | undefined;
@@ -83,7 +85,7 @@ export class CachedObject implements StoredObject {
     this.namespace = namespace;
     this.name = name;
     this.revision = revision;
-    this.#bytes = bytes;
+    this.#held = bytes;
     this.#foreign = foreign;
   }
 
@@ -95,7 +97,7 @@ export class CachedObject implements StoredObject {
     pool: BytePool,
   ): CachedObject {
     const object = new CachedObject(namespace, name, revision, stored, foreign);
-    if (!object.#adopt(stored, foreign, pool)) object.#bytes = pool.copy(stored);
+    if (!object.#adopt(stored, foreign, pool)) object.#held = pool.copy(stored);
     return object;
   }
 
@@ -104,10 +106,40 @@ export class CachedObject implements StoredObject {
     const message = messages?.served(stored, this.revision, pool);
     const offset = message ? 0 : metadataOffset(stored, head);
     if (offset < 0) return false;
-    this.#bytes = message ?? spliceVersion(stored, offset, this.revision, pool);
+    this.#held = message ?? spliceVersion(stored, offset, this.revision, pool);
     this.#messages = message && messages;
     this.#foreign = undefined;
     return true;
+  }
+
+  get #bytes(): Buffer {
+    return this.#held instanceof Delta ? this.#held.toBuffer() : this.#held;
+  }
+
+  /** Safety: for readers that keep no part of the buffer, and read no other object meanwhile. */
+  get #peeked(): Buffer {
+    return this.#held instanceof Delta ? this.#held.peek() : this.#held;
+  }
+
+  /** After `compress`: the base of this object's delta, or its own bytes if it has none. */
+  get base(): Buffer | undefined {
+    return this.#base;
+  }
+
+  /** Keeps the bytes as a delta against the first of `bases` that is similar enough, or else a copy. */
+  compress(encoder: DeltaEncoder, bases: readonly (Buffer | undefined)[]): void {
+    if (this.#foreign || this.#base) return;
+    const bytes = this.#bytes;
+    for (const base of bases) {
+      const delta = base && encoder.encode(bytes, base);
+      if (delta === undefined) continue;
+      this.#held = delta;
+      this.#base = base;
+      return;
+    }
+    this.#base = Buffer.allocUnsafeSlow(bytes.length);
+    this.#base.set(bytes);
+    this.#held = this.#base;
   }
 
   get key(): string {
@@ -115,11 +147,23 @@ export class CachedObject implements StoredObject {
   }
 
   get json(): Buffer {
-    return this.#ownMessages?.json(this.#bytes) ?? this.#bytes;
+    return this.holdsJson ? this.#bytes : Buffer.from(this.peekJson());
+  }
+
+  peekJson(): Buffer {
+    return this.#ownMessages?.peekJson(this.#peeked) ?? this.#peeked;
   }
 
   get message(): Buffer | undefined {
     return this.#ownMessages && this.#bytes;
+  }
+
+  get messageSource(): ByteSource | undefined {
+    return this.#ownMessages && this.#held;
+  }
+
+  get holdsJson(): boolean {
+    return !this.#ownMessages && !(this.#held instanceof Delta);
   }
 
   /** `#messages`, once `#bytes` are in one of our encodings. */
@@ -158,15 +202,16 @@ export class CachedObject implements StoredObject {
 
   decode(): KubernetesObject {
     const messages = this.#ownMessages;
-    if (messages) return messages.decode(this.#bytes);
+    if (messages) return messages.decode(this.#peeked);
     const json = this.#bytes;
     return rememberStoredRawExtensions(parseJson(json.toString("utf8")) as KubernetesObject, json);
   }
 
   decodeSparsely(mask?: FieldMask): KubernetesObject {
     const messages = this.#ownMessages;
-    if (messages) return mask ? messages.decodeMasked(this.#bytes, mask) : messages.decode(this.#bytes, true);
-    const json = this.#bytes;
+    if (messages)
+      return mask ? messages.decodeMasked(this.#peeked, mask) : messages.decode(this.#bytes, true);
+    const json = this.#peeked;
     const at = MANAGED_FIELDS.offsetIn(json);
     if (at < 0) return this.decode();
     const rest = json.toString("utf8", valueEnd(json, at));
@@ -177,7 +222,7 @@ export class CachedObject implements StoredObject {
   get labels(): Labels {
     if (this.#labels === null) {
       const messages = this.#ownMessages;
-      this.#labels = messages ? readMessageLabels(messages, this.#bytes) : readLabels(this.#bytes);
+      this.#labels = messages ? readMessageLabels(messages, this.#peeked) : readLabels(this.#peeked);
     }
     return this.#labels;
   }
@@ -196,9 +241,10 @@ export class CachedObject implements StoredObject {
 
   valueAt(path: string): JsonValue | undefined {
     const messages = this.#ownMessages;
-    if (messages) return messages.valueAt(this.#bytes, path);
-    const json = this.bytesAt(path);
-    return json && parseJson(json.toString("utf8"));
+    const bytes = this.#peeked;
+    if (messages) return messages.valueAt(bytes, path);
+    const at = pathOf(path).offsetIn(bytes);
+    return at < 0 ? undefined : parseJson(bytes.toString("utf8", at, valueEnd(bytes, at)));
   }
 
   bytesAt(path: string): Buffer | undefined {
@@ -211,14 +257,14 @@ export class CachedObject implements StoredObject {
 
   metadataValue<Name extends keyof ObjectMeta>(name: Name): ObjectMeta[Name] | undefined {
     // A search is much faster than walking over the managed fields to find that a member is absent.
-    if (!this.#ownMessages && !this.#bytes.includes(`"${name}":`)) return undefined;
+    if (!this.#ownMessages && !this.#peeked.includes(`"${name}":`)) return undefined;
     return (this.valueAt(`metadata.${name}`) ?? undefined) as ObjectMeta[Name] | undefined;
   }
 
-  get metadataJson(): Buffer {
+  peekMetadataJson(): Buffer {
     const messages = this.#ownMessages;
-    const bytes = this.#bytes;
-    if (messages) return messages.metadataJson(bytes);
+    const bytes = this.#peeked;
+    if (messages) return messages.peekMetadataJson(bytes);
     const start = METADATA.offsetIn(bytes);
     this.#metadataEnd ||= valueEnd(bytes, start);
     return bytes.subarray(start, this.#metadataEnd);
@@ -227,8 +273,8 @@ export class CachedObject implements StoredObject {
   /** Whether this is what `stored` would be at this revision. */
   isStoredAs(stored: Buffer): boolean {
     const messages = this.#ownMessages;
-    if (!messages) return isStoredAs(this.#bytes, stored, this.revision);
-    return messages.served(stored, this.revision)?.equals(this.#bytes) === true;
+    if (!messages) return isStoredAs(this.#peeked, stored, this.revision);
+    return messages.served(stored, this.revision)?.equals(this.#peeked) === true;
   }
 
   findEncoded(form: string): Buffer | undefined {
@@ -277,8 +323,8 @@ export class CachedObject implements StoredObject {
     const { namespace, name } = this;
     if (this.#foreign) return new CachedObject(namespace, name, revision, this.#bytes, this.#foreign);
     const bytes =
-      this.#messages?.withVersion(this.#bytes, revision, encodingPool) ??
-      encodingPool.keep(replaceVersion(this.#bytes, this.revision, revision));
+      this.#messages?.withVersion(this.#peeked, revision, encodingPool) ??
+      encodingPool.keep(replaceVersion(this.#peeked, this.revision, revision));
     const object = new CachedObject(namespace, name, revision, bytes);
     object.#messages = this.#messages;
     return object;
@@ -290,6 +336,6 @@ export class CachedObject implements StoredObject {
   }
 
   get bytes(): number {
-    return this.#bytes.length;
+    return this.#held.length;
   }
 }

@@ -7,9 +7,8 @@ import type { Clock } from "@quorate/base";
 import { CodedError, hasCode, prefixEnd } from "@quorate/base";
 import type { Change, Kv, Watch, WatchBatch } from "@quorate/mvcc";
 import type { CacheImage, CacheState } from "./cache-image.ts";
-import { ObjectTree } from "./object-tree.ts";
 import { readPrefix } from "./read-prefix.ts";
-import type { ResourceCache } from "./resource-cache.ts";
+import type { Loading, ResourceCache } from "./resource-cache.ts";
 import { RevisionTimes } from "./revision-times.ts";
 
 const RETRY_MS = 100;
@@ -76,9 +75,9 @@ export class ChangeFeed {
       this.#attaching.set(cache, changes);
       try {
         const revision = await this.catchUp();
-        const tree = await this.#read([cache], revision);
+        const loaded = await this.#read([cache], revision);
         if (cache.isLoaded || this.#attaching.get(cache) !== changes) continue;
-        cache.install(tree.get(cache)!, revision);
+        cache.install(loaded.get(cache)!.tree, revision);
         this.#attaching.delete(cache);
         const now = this.#clock.now();
         for (const change of changes) if (change.kv.modRevision > revision) this.#applyChange(change, now);
@@ -182,9 +181,9 @@ export class ChangeFeed {
     if (revision < this.#revision)
       throw new Error(`the store went back from ${this.#revision} to ${revision}`);
     const caches = [...this.#caches.values()];
-    const trees = await this.#read(caches, revision);
+    const loaded = await this.#read(caches, revision);
     if (this.#closed) return;
-    for (const [cache, tree] of trees) {
+    for (const [cache, { tree }] of loaded) {
       this.#attaching.delete(cache);
       cache.install(tree, revision);
     }
@@ -193,17 +192,16 @@ export class ChangeFeed {
   }
 
   /** Reads the states of caches at a revision; objects that are already cached are reused. */
-  async #read(caches: readonly ResourceCache[], revision: number): Promise<Map<ResourceCache, ObjectTree>> {
-    const trees = new Map(caches.map((cache) => [cache, ObjectTree.empty()]));
+  async #read(caches: readonly ResourceCache[], revision: number): Promise<Map<ResourceCache, Loading>> {
+    const loading = new Map(caches.map((cache) => [cache, cache.beginLoading()]));
     const prefix = caches.length === 1 ? caches[0]!.prefix : this.#root;
     for await (const kvs of readPrefix(this.#kv, prefix, revision)) {
       for (const kv of kvs) {
         const found = this.#find(kv.key);
-        if (!found) continue;
-        trees.get(found.cache)?.set(found.key, found.cache.known(found.key, kv.modRevision, kv.value));
+        if (found) loading.get(found.cache)?.add(found.key, kv.modRevision, kv.value);
       }
     }
-    return trees;
+    return loading;
   }
 
   #startWatch(): void {

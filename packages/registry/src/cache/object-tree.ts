@@ -50,6 +50,19 @@ export class ObjectTree {
     return chunk.keys[place] === key ? chunk.objects[place] : undefined;
   }
 
+  /** The object closest to `key` that passes `test`, at most `distance` places away; it may miss some. */
+  findNear(key: string, distance: number, test: (object: CachedObject) => boolean): CachedObject | undefined {
+    const chunk = this.#chunks[chunkOf(this.#chunks, key)];
+    if (!chunk) return undefined;
+    const { keys, objects } = chunk;
+    const place = lowerBound(keys, key);
+    for (let away = 1; away <= distance; away++) {
+      if (place >= away && test(objects[place - away]!)) return objects[place - away];
+      if (place + away < objects.length && test(objects[place + away]!)) return objects[place + away];
+    }
+    return undefined;
+  }
+
   set(key: string, object: CachedObject): void {
     if (this.#chunks.length === 0) {
       this.#chunks = [{ epoch: this.#epoch, keys: [key], objects: [object] }];

@@ -7,6 +7,7 @@ import { BytePool, type Clock } from "@quorate/base";
 import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
 import { CacheEvent } from "./cache-event.ts";
 import { CachedObject, type ForeignReader } from "./cached-object.ts";
+import { DeltaCompressor } from "./delta-compressor.ts";
 import { EventRing } from "./event-ring.ts";
 import { ObjectIndexes } from "./object-index.ts";
 import { ObjectTree } from "./object-tree.ts";
@@ -22,6 +23,12 @@ interface PastState {
   readonly usedMs: number;
 }
 
+/** A state that is being read from the store. */
+export interface Loading {
+  readonly tree: ObjectTree;
+  add(key: string, revision: number, value: Uint8Array): void;
+}
+
 /** Options of a watch cache. */
 export interface ResourceCacheOptions {
   readonly prefix: string;
@@ -30,6 +37,8 @@ export interface ResourceCacheOptions {
   readonly readForeign: ForeignReader;
   /** Called after every change with its key, and without one where everything may have changed. */
   readonly onChange?: ((key?: string) => void) | undefined;
+  /** From this size on, objects are kept as deltas; see `delta-compressor.ts` for the default. */
+  readonly largeBytes?: number | undefined;
 }
 
 function bytesOf(tree: ObjectTree): number {
@@ -54,6 +63,7 @@ export class ResourceCache {
   readonly #readForeign: ForeignReader;
   readonly #onChange: ((key?: string) => void) | undefined;
   readonly #pool = new BytePool();
+  readonly #compressor: DeltaCompressor;
   readonly #namespaces = new Map<string, string>();
   #lastNamespace = "";
   #tree = ObjectTree.empty();
@@ -67,7 +77,8 @@ export class ResourceCache {
   #bytes = 0;
   #isLoaded = false;
 
-  constructor({ prefix, namespaced, clock, readForeign, onChange }: ResourceCacheOptions) {
+  constructor({ prefix, namespaced, clock, readForeign, onChange, largeBytes }: ResourceCacheOptions) {
+    this.#compressor = new DeltaCompressor(largeBytes);
     this.#onChange = onChange;
     this.waiting = new WakeList(clock);
     this.prefix = prefix;
@@ -126,10 +137,23 @@ export class ResourceCache {
    * The object of a stored value. Reuses the cached object of the same revision, unless that could not be
    * decrypted.
    */
-  known(key: string, revision: number, value: Uint8Array): CachedObject {
+  known(key: string, revision: number, value: Uint8Array, pool = this.#pool): CachedObject {
     const cached = this.#tree.get(key);
     const isKnown = cached?.revision === revision && !cached.isEncrypted;
-    return isKnown ? cached : this.objectOf(key, revision, value);
+    return isKnown ? cached : this.objectOf(key, revision, value, pool);
+  }
+
+  /** A tree for `install`, and the function that adds the stored values to it in key order. */
+  beginLoading(): Loading {
+    const tree = ObjectTree.empty();
+    let bytes = 0;
+    const add: Loading["add"] = (key, revision, value) => {
+      const make = (pool: BytePool) => this.known(key, revision, value, pool);
+      const object = this.#compressor.load(bytes, make) ?? make(this.#pool);
+      bytes += object.bytes;
+      tree.set(key, object);
+    };
+    return { tree, add };
   }
 
   /** A put at `revision`. */
@@ -138,6 +162,7 @@ export class ResourceCache {
     const previous = this.#tree.get(key);
     this.#tree.set(key, object);
     this.#push(new CacheEvent(revision, key, object, previous, nowMs));
+    this.#compressor.written(object, this.#tree, this.#bytes);
   }
 
   delete(key: string, revision: number, nowMs: number): void {
@@ -174,12 +199,12 @@ export class ResourceCache {
   }
 
   /** An object of this resource that need not be in the cache. `value` is copied. */
-  objectOf(key: string, revision: number, value: Uint8Array): CachedObject {
+  objectOf(key: string, revision: number, value: Uint8Array, pool = this.#pool): CachedObject {
     const slash = this.namespaced ? key.indexOf("/") : -1;
     const bytes = Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.length);
     const namespace = slash < 0 ? "" : this.#namespaceOf(key, slash);
     const name = key.slice(slash + 1);
-    return CachedObject.ofStored({ namespace, name, revision }, bytes, this.#readForeign, this.#pool);
+    return CachedObject.ofStored({ namespace, name, revision }, bytes, this.#readForeign, pool);
   }
 
   /** What a dry run would have written: it has the client's resourceVersion, or none. */

@@ -85,7 +85,7 @@ async function attempt(
   if (next === "wait") return { object: current, deleted: false };
   if (context.admit) await context.admit(object, object, graceOf(environment, next));
   if (next !== "now") {
-    const stored = await encode(next, current.message !== undefined);
+    const stored = await encode(next, current.messageSource !== undefined);
     if (current.isStoredAs(stored)) return { object: current, deleted: false };
     if (context.dryRun) {
       return { object: dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };

@@ -19,7 +19,7 @@ import {
   StatusError,
   textOf,
 } from "@quorate/object";
-import { withoutStoredErrors } from "@quorate/schema";
+import { endOfMetadata, withoutStoredErrors } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { isStoredAs, metadataOffset, servedLength } from "../cache/stored-bytes.ts";
 import { objectKey } from "../object-key.ts";
@@ -215,7 +215,7 @@ async function write(
   const object = origin.object!;
   if (shouldDeleteDuringUpdate(environment, next, current)) return remove(environment, request, update);
   inheritRawExtensions(next, current);
-  const isMessage = object.message !== undefined;
+  const isMessage = object.messageSource !== undefined;
   let stored = await environment.encode(next, isMessage);
   const { pacer } = request.context;
   if (pacer?.isLarge) await pacer.pause();
@@ -295,15 +295,13 @@ function isSameMessage(
   if (Math.abs(stored.length - object.bytes) > ENVELOPE_BYTES_MAX) return false;
   const written = writer.unstoredObject(key, object.revision, stored);
   if (written.bytes !== object.bytes) return false;
-  if (written.message!.equals(object.message!)) return true;
-  return (
-    afterMetadata(written).equals(afterMetadata(object)) && differOnlyInFieldTimes(written.decode(), current)
-  );
+  const [next, was] = [written.message!, object.message!];
+  if (next.equals(was)) return true;
+  return afterMetadata(next).equals(afterMetadata(was)) && differOnlyInFieldTimes(written.decode(), current);
 }
 
-function afterMetadata(object: CachedObject): Buffer {
-  const [message, metadata] = [object.message!, object.bytesAt("metadata")!];
-  return message.subarray(metadata.byteOffset - message.byteOffset + metadata.length);
+function afterMetadata(message: Buffer): Buffer {
+  return message.subarray(endOfMetadata(message));
 }
 
 function differOnlyInFieldTimes(next: KubernetesObject, current: KubernetesObject): boolean {

@@ -42,12 +42,14 @@ export function wrapProtobuf(gvk: GroupVersionKind, message: Uint8Array): Buffer
   return endEnvelope(bytes, beginEnvelope(bytes, 0, gvk, message), message);
 }
 
-function wrappedBytes(gvk: GroupVersionKind, { length }: Uint8Array): number {
+type Sized = Pick<Uint8Array, "length">;
+
+function wrappedBytes(gvk: GroupVersionKind, { length }: Sized): number {
   return envelopeNames(gvk).length + itemHeadBytes(length) + length + ENVELOPE_TAIL.length;
 }
 
 /** Returns the place of the message. */
-function beginEnvelope(bytes: Buffer, start: number, gvk: GroupVersionKind, message: Uint8Array): number {
+function beginEnvelope(bytes: Buffer, start: number, gvk: GroupVersionKind, message: Sized): number {
   const names = envelopeNames(gvk);
   bytes.set(names, start);
   // The message has the number in its envelope that items have in a list.
@@ -161,7 +163,7 @@ export function protobufListFrame(
   schema: SchemaRegistry,
   gvk: GroupVersionKind,
   metadata: JsonObject,
-  items: readonly Uint8Array[],
+  items: readonly Sized[],
 ): ProtobufListFrame {
   const start = encodeMessage(schema.typeOf(gvk), { metadata }, (ref) => schema.resolve(ref));
   let messageBytes = start.length;
@@ -202,12 +204,7 @@ export function encodeWatchFrame(eventType: string, gvk: GroupVersionKind, messa
 }
 
 /** What precedes the message in such a frame, followed by `room` unset bytes. ENVELOPE_TAIL ends a frame. */
-export function watchFrameHead(
-  eventType: string,
-  gvk: GroupVersionKind,
-  message: Uint8Array,
-  room = 0,
-): Buffer {
+export function watchFrameHead(eventType: string, gvk: GroupVersionKind, message: Sized, room = 0): Buffer {
   const objectBytes = wrappedBytes(gvk, message);
   const rawBytes = itemHeadBytes(objectBytes) + objectBytes;
   const eventBytes = 2 + eventType.length + itemHeadBytes(rawBytes) + rawBytes;
@@ -219,4 +216,12 @@ export function watchFrameHead(
   frame[at++] = TAG_1_BYTES;
   beginEnvelope(frame, writeVarint(frame, at, objectBytes), gvk, message);
   return frame;
+}
+
+/** The metadata is field 1 of every kind: a tag, a varint length, the bytes. Reads only tag and length. */
+export function endOfMetadata(message: Uint8Array): number {
+  let [at, length] = [1, 0];
+  do length += (message[at]! & 0x7f) * 128 ** (at - 1);
+  while (message[at++]! > 0x7f);
+  return at + length;
 }

@@ -22,7 +22,7 @@ const SPARE_BYTES = 64;
 
 let scratch: Buffer | undefined;
 
-/** The JSON of a struct; `head` is its beginning, at least the opening brace. The caller owns the bytes. */
+/** The JSON of a struct; `head` is its beginning, at least the opening brace. Valid until the next call. */
 export function messageJson(struct: ProtoPlan, message: Buffer, head: string): Buffer {
   scratch ??= Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   return new JsonWriter(message, scratch).write(struct, head);
@@ -46,9 +46,7 @@ class JsonWriter {
   write(struct: ProtoPlan, head: string): Buffer {
     this.#text(head);
     this.#members(struct, this.#message.length);
-    const json = Buffer.allocUnsafe(this.#at);
-    this.#out.copy(json, 0, 0, this.#at);
-    return json;
+    return this.#out.subarray(0, this.#at);
   }
 
   /** The members of a struct and its closing brace. */

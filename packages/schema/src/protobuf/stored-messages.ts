@@ -126,11 +126,13 @@ export class StoredMessages {
     return decoder.struct(plan, message.length, object) as unknown as KubernetesObject;
   }
 
-  json(message: Buffer): Buffer {
+  /** Valid until the next JSON of any message is written. */
+  peekJson(message: Buffer): Buffer {
     return messageJson(this.#plan, message, `{"kind":"${this.#kind}","apiVersion":"${this.#apiVersion}"`);
   }
 
-  metadataJson(message: Buffer): Buffer {
+  /** The value of `metadata`, valid as long. */
+  peekMetadataJson(message: Buffer): Buffer {
     const [metadata] = this.#fieldsAlong("metadata");
     return messageJson(metadata!.value.struct, this.bytesAt(message, "metadata")!, "{");
   }

@@ -1,0 +1,66 @@
+import { seededRandom } from "@quorate/base";
+import test from "ava";
+import type { CachedObject } from "../src/cache/cached-object.ts";
+import { Delta, DeltaEncoder } from "../src/cache/delta.ts";
+import { configMap, context, openStores } from "./support/open-stores.ts";
+
+test("a delta gives back its bytes, and any beginning of them, whatever was edited", (t) => {
+  const random = seededRandom(3);
+  const below = (limit: number) => Math.floor(random.next() * limit);
+  const noise = (length: number, values = 256) => Buffer.from(Array.from({ length }, () => below(values)));
+  const encoder = new DeltaEncoder();
+  let made = 0;
+  for (let round = 0; round < 300; round++) {
+    const base = noise([1_100, 8_000, 65_534][round % 30 === 0 ? 2 : below(2)]!, [256, 2, 1][below(3)]);
+    let bytes = base;
+    for (let edits = below(12); edits > 0; edits--) {
+      const [at, cut, from] = [
+        [0, bytes.length, below(bytes.length)][below(3)]!,
+        below(40),
+        below(base.length),
+      ];
+      const added = [noise(cut), noise(below(40)), base.subarray(from, from + below(200))][below(3)]!;
+      bytes = Buffer.concat([bytes.subarray(0, at), added, bytes.subarray(at + cut)]).subarray(0, 65_534);
+    }
+    const delta = encoder.encode(bytes, base);
+    if (delta === undefined) continue;
+    made++;
+    const end = below(bytes.length);
+    const room = Buffer.alloc(end + 6, 0xaa);
+    delta.subarray(0, end).copy(room, 3);
+    const margin = Buffer.alloc(3, 0xaa);
+    t.true(room.equals(Buffer.concat([margin, bytes.subarray(0, end), margin])), `round ${round}`);
+    t.true(delta.toBuffer().equals(bytes) && delta.peek().equals(bytes), `round ${round}`);
+  }
+  t.true(made > 250);
+  t.is(encoder.encode(noise(65_534), noise(65_534)), undefined);
+});
+
+test("a large cache keeps older objects as deltas of a few bases, and still updates them", async (t) => {
+  const { configMaps } = await openStores(t, { largeCacheBytes: 0 });
+  const random = seededRandom(5);
+  const text = () => Array.from({ length: 150 }, () => random.next().toString(36)).join();
+  const templates = Array.from({ length: 10 }, text);
+  const asProtobuf = context("ns", "", { asProtobuf: true });
+  for (let i = 0; i < 1_524; i++) {
+    const app = random.int(templates.length);
+    await configMaps.create(configMap(`app${app}-${random.int(1e9)}`, { text: templates[app]! }), asProtobuf);
+  }
+  const items = (await configMaps.list({ namespace: "" })).items as readonly CachedObject[];
+  const deltas = items.filter(({ messageSource }) => messageSource instanceof Delta);
+  t.true(deltas.length > 450 && deltas.length < 500, `${deltas.length} deltas`);
+  t.deepEqual(
+    items.map((item) => item.decode()["data"]),
+    items.map(({ name }) => ({ text: templates[Number(name[3])] })),
+  );
+  const { name, revision } = deltas[0]!;
+  const unchanged = await configMaps.update("ns", name, (current) => current!, asProtobuf);
+  t.is(unchanged.object.revision, revision);
+  const changed = await configMaps.update(
+    "ns",
+    name,
+    (current) => ({ ...current!, immutable: true }),
+    asProtobuf,
+  );
+  t.like(changed.object.decode(), { immutable: true, data: { text: templates[Number(name[3])] } });
+});
