@@ -8,13 +8,16 @@ import { protobufListChunks } from "../src/response/protobuf-list-chunks.ts";
 const [head, tail] = [Buffer.from("head"), Buffer.from("tail")];
 let serial = 0;
 
-const objectOf = (bytes: number) => ({ message: Buffer.alloc(bytes, `object ${serial++} `) }) as StoredObject;
+const objectOf = (bytes: number) =>
+  ({ bytes, message: Buffer.alloc(bytes, `object ${serial++} `) }) as StoredObject;
 
 /** Also returns whether the stream decompresses to the list. */
 async function send(cache: DeflatedItems, items: readonly StoredObject[], form = "v1") {
   const messages = items.map(({ message }) => message!);
+  const noFrame = { head: Buffer.alloc(0), tail: Buffer.alloc(0) };
+  const encode = (start: number, end: number) => protobufListChunks(noFrame, messages.slice(start, end));
   const chunks: Buffer[] = [];
-  for (const chunk of cache.gzip(form, { head, items, messages, tail })) chunks.push(await chunk);
+  for (const chunk of cache.gzip(form, { head, items, tail, encode })) chunks.push(await chunk);
   const plain = Buffer.concat([...protobufListChunks({ head, tail }, messages)]);
   return { chunks, isRight: gunzipSync(Buffer.concat(chunks)).equals(plain) };
 }

@@ -57,8 +57,8 @@ export class ExtraAcceptors {
   #ended(how: string): void {
     if (this.#isClosed || this.#acceptors.length > 0) return;
     this.#warn(
-      `a child process of ${process.execPath} could not duplicate the listening socket (${how}): hundreds of ` +
-        "clients that reconnect at once will wait for seconds. Allow this server to start one process",
+      `a child process of ${process.execPath} could not duplicate the listening socket (${how}): ` +
+        "hundreds of clients that reconnect at once will wait for seconds. Let the server start one process",
     );
   }
 

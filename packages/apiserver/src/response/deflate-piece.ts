@@ -1,6 +1,6 @@
 /**
- * Deflates pieces of gzip streams, one after the other in the thread pool. One stream serves all, since a
- * new one has to allocate and clear its tables; its full flush makes each piece independent and byte-aligned.
+ * Deflates pieces of gzip streams in the thread pool. A new zlib stream has to allocate and clear its tables,
+ * so a few serve all; a full flush makes each piece independent and byte-aligned.
  */
 import { constants, createDeflateRaw, type DeflateRaw } from "node:zlib";
 
@@ -11,15 +11,23 @@ const OPTIONS = {
   // A piece's output is read at once when it is whole.
   readableHighWaterMark: 2 ** 30,
 };
+/** Bound: the log's syncs need the other two threads of the pool. */
+const STREAMS_MAX = 2;
 const NOTHING = Buffer.alloc(0);
 
-let shared: DeflateRaw | undefined;
+let streams: DeflateRaw[] = [];
+
+function leastBusyStream(): DeflateRaw {
+  // An error reaches the callbacks of all writes, and destroys the stream.
+  streams = streams.filter(({ destroyed }) => !destroyed);
+  if (streams.length < STREAMS_MAX && streams.every(({ writableLength }) => writableLength > 0))
+    streams.push(createDeflateRaw(OPTIONS).on("error", () => {}));
+  return streams.reduce((least, one) => (one.writableLength < least.writableLength ? one : least));
+}
 
 /** `piece` must not change until this settles. The result shares its memory with other results. */
 export function deflatePiece(piece: Buffer): Promise<Buffer> {
-  // An error reaches the callbacks of all writes, and destroys the stream.
-  if (!shared || shared.destroyed) shared = createDeflateRaw(OPTIONS).on("error", () => {});
-  const stream = shared;
+  const stream = leastBusyStream();
   return new Promise((resolve, reject) => {
     stream.write(piece, (error) =>
       error ? reject(error) : resolve(stream.read(stream.readableLength) ?? NOTHING),

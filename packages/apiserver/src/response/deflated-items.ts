@@ -1,5 +1,5 @@
 /**
- * Compresses a protobuf list in runs of neighbouring objects, and keeps the runs for the next list of the
+ * Compresses a list in runs of neighbouring objects, and keeps the runs for the next list of the
  * resource. Few objects change between two lists, and after a failover all controllers list at once, so most
  * runs are sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent.
  *
@@ -8,25 +8,24 @@
 import zlib from "node:zlib";
 import type { Clock } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
-import type { ByteSource, StoredObject } from "@quorate/registry";
-import { ITEM_HEAD_BYTES_MAX } from "@quorate/schema";
-import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
+import type { StoredObject } from "@quorate/registry";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
 import { deflatePiece } from "./deflate-piece.ts";
-import { GZIP_HEAD, gzipTail } from "./gzip-shared.ts";
-import { protobufListChunks } from "./protobuf-list-chunks.ts";
+import { GZIP_HEAD, gzipTail } from "./gzip-frame.ts";
 import type { Chunk } from "./send-chunks.ts";
 
 const BYTES_MAX = 128 << 20;
 const TTL_MS = 120_000;
-const NO_FRAME = { head: Buffer.alloc(0), tail: Buffer.alloc(0) };
+/** Of the objects in a run. With what separates them, most runs fit one pooled block. */
+const RUN_BYTES_MAX = 112 << 10;
 
-/** A protobuf list: `messages` has the encoding of each of `items`. */
+/** A list in which an item's bytes depend on nothing but its object. */
 export interface EncodedList {
   readonly head: Buffer;
   readonly items: readonly StoredObject[];
-  readonly messages: readonly ByteSource[];
   readonly tail: Buffer;
+  /** The bytes of the items from `start` to before `end`, in pooled blocks that the caller must release. */
+  encode(start: number, end: number): Iterable<Buffer>;
 }
 
 interface Run {
@@ -40,7 +39,7 @@ interface Run {
 
 type Runs = WeakMap<StoredObject, Run>;
 
-/** The runs of one server. A form is a version, and whether objects are whole or only their metadata. */
+/** The runs of one server. A form is an encoding and a version, of whole objects or of their metadata. */
 export class DeflatedItems {
   readonly #clock: Clock;
   readonly #forms = new Map<string, Runs>();
@@ -63,14 +62,14 @@ export class DeflatedItems {
     yield gzipTail(checksum, length);
   }
 
-  *#runsOf(form: string, { head, items, messages, tail }: EncodedList): Generator<Run> {
+  *#runsOf(form: string, { head, items, tail, encode }: EncodedList): Generator<Run> {
     yield deflateRun([head], 0);
     for (let at = 0; at < items.length; ) {
       const runs = this.#of(form);
       let run = findRun(runs, items, at);
       if (run === undefined) {
-        const end = endOfNewRun(runs, items, messages, at);
-        run = deflateRun([...protobufListChunks(NO_FRAME, messages.slice(at, end))], end - at);
+        const end = endOfNewRun(runs, items, at);
+        run = deflateRun([...encode(at, end)], end - at);
         for (let i = at; i < end; i++) runs.set(items[i]!, run);
         run.deflated.then(this.#count, this.#drop);
       }
@@ -112,18 +111,13 @@ function findRun(runs: Runs, items: readonly StoredObject[], at: number): Run | 
 }
 
 /** A new run ends when it is full, or where a known one begins. */
-function endOfNewRun(
-  runs: Runs,
-  items: readonly StoredObject[],
-  messages: readonly ByteSource[],
-  at: number,
-): number {
-  let bytes = messages[at]!.length + ITEM_HEAD_BYTES_MAX;
+function endOfNewRun(runs: Runs, items: readonly StoredObject[], at: number): number {
+  let bytes = items[at]!.bytes;
   let end = at + 1;
   for (; end < items.length; end++) {
-    bytes += messages[end]!.length + ITEM_HEAD_BYTES_MAX;
+    bytes += items[end]!.bytes;
     const beginsOther = runs.get(items[end]!) !== runs.get(items[end - 1]!);
-    if (bytes > PIECE_BYTES_MAX || (beginsOther && findRun(runs, items, end))) break;
+    if (bytes > RUN_BYTES_MAX || (beginsOther && findRun(runs, items, end))) break;
   }
   return end;
 }

@@ -7,9 +7,9 @@
 import zlib from "node:zlib";
 import type { ResponseSink } from "@quorate/http2";
 import { deflatePiece } from "./deflate-piece.ts";
-import { GZIP_HEAD, gzipTail } from "./gzip-shared.ts";
+import { GZIP_HEAD, gzipTail } from "./gzip-frame.ts";
 
-/** A call into the thread pool costs more than sending this: most watch lists of a kubelet have one small object. */
+/** The thread pool costs more than sending this: most watch lists of a kubelet have one small object. */
 const DEFLATED_BYTES_MIN = 2048;
 const STORED_BYTES_MAX = 0xffff;
 const BLOCK_HEAD_BYTES = 5;

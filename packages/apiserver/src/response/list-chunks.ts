@@ -4,9 +4,10 @@
  */
 import { takeBlock } from "@quorate/http2";
 import { formatShardSelector, goJson, type JsonObject } from "@quorate/object";
-import type { ListResult } from "@quorate/registry";
+import type { ListResult, StoredObject } from "@quorate/registry";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
+import type { EncodedList } from "./deflated-items.ts";
 import type { ListBody } from "./repeated-lists.ts";
 import { partialHead, type ResourceCodec } from "./resource-codec.ts";
 
@@ -35,6 +36,11 @@ function listHead(kind: string, apiVersion: string, metadata: JsonObject): Buffe
   );
 }
 
+/** What precedes the items of a list in JSON. */
+export function jsonListHead(codec: ResourceCodec, result: ListResult): Buffer {
+  return listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result));
+}
+
 /** A list in JSON. */
 export function jsonListBody(codec: ResourceCodec, items: ListResult["items"]): ListBody {
   const parts = new Array<Buffer>(items.length);
@@ -46,8 +52,9 @@ export function jsonListBody(codec: ResourceCodec, items: ListResult["items"]): 
   }
   return {
     length,
-    head: (result) => listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result)),
+    head: (result) => jsonListHead(codec, result),
     chunks: (head) => joinItems(codec, head, parts),
+    inRuns: (head) => jsonInRuns(codec, head, items),
   };
 }
 
@@ -81,17 +88,35 @@ function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]
 /** A list in JSON whose items are converted as they are sent, so that it is never in memory as a whole. */
 export function* convertedListChunks(codec: ResourceCodec, result: ListResult): Generator<Buffer> {
   const out = new ChunkWriter();
-  out.write(listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result)));
-  let before = "{";
-  for (const item of result.items) {
-    const json = codec.peekJson(item);
-    out.writeText(before);
-    out.write(json.subarray(codec.itemOffset(json)));
-    before = ",{";
+  out.write(jsonListHead(codec, result));
+  for (const [i, item] of result.items.entries()) {
+    writeItem(out, i > 0 ? ",{" : "{", codec, item);
     if (out.hasFull) yield* out.take();
   }
   out.write(TAIL);
   yield* out.end();
+}
+
+/** The first item has no comma before it, so it belongs to the head. */
+export function jsonInRuns(codec: ResourceCodec, head: Buffer, all: ListResult["items"]): EncodedList {
+  const first = all[0] && codec.json(all[0]);
+  const items = all.slice(1);
+  return {
+    head: first ? Buffer.concat([head, Buffer.from("{"), first.subarray(codec.itemOffset(first))]) : head,
+    items,
+    tail: TAIL,
+    encode: (start, end) => {
+      const out = new ChunkWriter();
+      for (let i = start; i < end; i++) writeItem(out, ",{", codec, items[i]!);
+      return out.end();
+    },
+  };
+}
+
+function writeItem(out: ChunkWriter, before: string, codec: ResourceCodec, item: StoredObject): void {
+  const json = codec.peekJson(item);
+  out.writeText(before);
+  out.write(json.subarray(codec.itemOffset(json)));
 }
 
 /** PartialObjectMetadataList: the metadata is cut from the bytes of each object. */

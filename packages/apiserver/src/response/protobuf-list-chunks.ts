@@ -7,7 +7,7 @@ import type { ByteSource } from "@quorate/registry";
 import { ITEM_HEAD_BYTES_MAX, type ProtobufListFrame, writeItemHead } from "@quorate/schema";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 
-/** Larger items are sent from the cache without copying, unless they are deltas, which fit a piece. */
+/** Larger items are sent from the cache without copying, except deltas, which fit a piece. */
 const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 
 /** The chunks are pooled blocks, which the caller must release. */

@@ -1,7 +1,7 @@
 /**
  * Caches the bodies of repeated large lists (a thundering herd): every node lists the Services after a
  * restart, and a flood repeats one request. From the second list of the very same objects on, the chunks are
- * joined and compressed only once. Objects are compared by identity, so that nothing stale or foreign can be
+ * joined only once. Objects are compared by identity, so that nothing stale or foreign can be
  * sent.
  *
  * Bound: LISTS_MAX lists and BYTES_MAX of pieces, those that slow clients are still reading included.
@@ -9,6 +9,7 @@
 import type { Clock, Timer } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
 import type { ListResult, StoredObject } from "@quorate/registry";
+import type { EncodedList } from "./deflated-items.ts";
 
 const LISTS_MAX = 8;
 const BYTES_MIN = 128 << 10;
@@ -24,8 +25,8 @@ export interface ListBody {
   head(result: ListResult): Buffer;
   /** The whole body, in pooled blocks that the caller must release. */
   chunks(head: Buffer): Generator<Buffer>;
-  /** The same as a gzip stream; absent if `chunks` are to be compressed. */
-  gzipChunks?(head: Buffer): Iterable<Buffer | Promise<Buffer>>;
+  /** The same for compression in runs. */
+  inRuns(head: Buffer): EncodedList;
 }
 
 /** A list that was sent a moment ago. */

@@ -24,7 +24,14 @@ import {
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import { DeflatedItems } from "./deflated-items.ts";
-import { convertedListChunks, jsonListBody, listMetadata, partialListChunks } from "./list-chunks.ts";
+import {
+  convertedListChunks,
+  jsonInRuns,
+  jsonListBody,
+  jsonListHead,
+  listMetadata,
+  partialListChunks,
+} from "./list-chunks.ts";
 import { CONTENT_TYPES, type MediaType, negotiate, type Offer, wantsPretty } from "./media-type.ts";
 import { isLargeYaml, largeYamlBody, objectBody } from "./object-body.ts";
 import { protobufListChunks } from "./protobuf-list-chunks.ts";
@@ -39,6 +46,7 @@ const CONVERTED_BYTES_MAX = 1 << 20;
 /** Bound: how long objects are encoded to protobuf before other work may run. */
 const ENCODING_MS = 1;
 const ENCODED_AT_ONCE = 64;
+const NO_FRAME = { head: Buffer.alloc(0), tail: Buffer.alloc(0) };
 /** A body in pieces, with its length where that is known. */
 type Chunks = Omit<ChunkedBody, "contentType" | "gzip">;
 
@@ -196,33 +204,25 @@ export class Representation {
 
   /** A list that is joined from the bytes of its objects. */
   async #sendItems(exchange: Exchange, result: ListResult, codec: ResourceCodec, media: MediaType) {
-    const form = [
-      media.encoding,
-      media.form,
-      media.metaVersion,
-      codec.apiVersion,
-      codec.listKind.kind,
-    ].join();
+    const form = formOf(codec, media);
     const { items } = result;
     const repeated = this.#repeated.find(form, items);
-    if (repeated === undefined) {
-      const isJson = media.encoding === "json";
-      const body = isJson ? jsonListBody(codec, items) : await this.#protobufList(result, codec, media, form);
-      this.#repeated.note(form, items, body);
-      return this.#sendChunks(exchange, media, chunksOf(body, result));
-    }
-    const head = repeated.body.head(result);
-    const length = head.length + repeated.body.length;
-    repeated.readers++;
+    const body =
+      repeated?.body ??
+      (media.encoding === "json"
+        ? jsonListBody(codec, items)
+        : await this.#protobufList(result, codec, media));
+    if (repeated) repeated.readers++;
+    else this.#repeated.note(form, items, body);
     try {
+      const head = body.head(result);
       await this.#sendChunks(exchange, media, {
-        length,
-        chunks: repeated.chunks(head),
-        isShared: true,
-        gzipChunks: repeated.body.gzipChunks?.(head),
+        length: head.length + body.length,
+        chunks: (repeated ?? body).chunks(head),
+        gzipChunks: () => this.#deflated.gzip(form, body.inRuns(head)),
       });
     } finally {
-      repeated.readers--;
+      if (repeated) repeated.readers--;
     }
   }
 
@@ -243,7 +243,11 @@ export class Representation {
     }
     if (media.form === "PartialObjectMetadataList")
       return joined(partialListChunks(codec, result, media.metaVersion));
-    return joined(convertedListChunks(codec, result));
+    const inRuns = () => jsonInRuns(codec, jsonListHead(codec, result), result.items);
+    return {
+      chunks: convertedListChunks(codec, result),
+      gzipChunks: () => this.#deflated.gzip(formOf(codec, media), inRuns()),
+    };
   }
 
   #sendWhole(exchange: Exchange, media: MediaType, body: Buffer): Promise<void> | void {
@@ -255,12 +259,7 @@ export class Representation {
     return sendChunks(exchange, 200, { contentType, chunks: piecesOf(body), length: body.length, gzip });
   }
 
-  async #protobufList(
-    result: ListResult,
-    codec: ResourceCodec,
-    media: MediaType,
-    form: string,
-  ): Promise<ListBody> {
+  async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<ListBody> {
     const isPartial = media.form !== "";
     const messages: ByteSource[] = [];
     let since = performance.now();
@@ -277,7 +276,12 @@ export class Representation {
       length: length - first.length,
       head: (list) => (list === result ? first : frameOf(list).head),
       chunks: (head) => protobufListChunks({ head, tail }, messages),
-      gzipChunks: (head) => this.#deflated.gzip(form, { head, items: result.items, messages, tail }),
+      inRuns: (head) => ({
+        head,
+        items: result.items,
+        tail,
+        encode: (start, end) => protobufListChunks(NO_FRAME, messages.slice(start, end)),
+      }),
     };
   }
 }
@@ -289,13 +293,9 @@ function needsConverting(codec: ResourceCodec, { items }: ListResult): boolean {
   return bytes > CONVERTED_BYTES_MAX;
 }
 
-function chunksOf(body: ListBody, result: ListResult): Chunks {
-  const head = body.head(result);
-  return {
-    length: head.length + body.length,
-    chunks: body.chunks(head),
-    gzipChunks: body.gzipChunks?.(head),
-  };
+/** Lists of the same form have the same bytes for the same object. */
+function formOf(codec: ResourceCodec, { encoding, form, metaVersion }: MediaType): string {
+  return `${encoding},${form},${metaVersion},${codec.apiVersion},${codec.listKind.kind}`;
 }
 
 function* piecesOf(body: Buffer): Generator<Buffer> {

@@ -8,7 +8,7 @@ import { guardStream } from "@quorate/base";
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import { bulkLane } from "./bulk-lane.ts";
-import { canGzipShared, gzipShared } from "./gzip-shared.ts";
+import { canJoinGzip } from "./gzip-frame.ts";
 import { untilReady } from "./slow-client.ts";
 
 /** A piece of a body, or the promise of one that is made in another thread. */
@@ -21,10 +21,8 @@ export interface ChunkedBody {
   /** Bytes of all chunks, where known. */
   readonly length?: number;
   readonly gzip: boolean;
-  /** Other responses have the same chunks, which never change and are no promises. */
-  readonly isShared?: boolean;
   /** The same body as a gzip stream, if there is a cheaper way to it than to compress `chunks`. */
-  readonly gzipChunks?: Iterable<Chunk>;
+  readonly gzipChunks?: () => Iterable<Chunk>;
 }
 
 /** Resolves when the last piece has been handed to the connection, or the client has gone. */
@@ -40,9 +38,7 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
     sink.end();
     return;
   }
-  if (body.gzip && body.gzipChunks && canGzipShared) return pump(exchange, body.gzipChunks, sink, sink);
-  if (body.gzip && body.isShared && canGzipShared)
-    return pump(exchange, gzipShared(body.chunks as Iterable<Buffer>), sink, sink);
+  if (body.gzip && body.gzipChunks && canJoinGzip) return pump(exchange, body.gzipChunks(), sink, sink);
   const target = body.gzip ? gzipInto(sink) : sink;
   await pump(exchange, body.chunks, target, sink);
 }

@@ -6,7 +6,7 @@ import { scopeOf } from "../metrics/request-labels.ts";
 import { parseWatchOptions, readShardSelector } from "../request/list-options.ts";
 import { RequestQuery } from "../request/request-query.ts";
 import type { ResourceRequest } from "../resource-request.ts";
-import { canGzipShared } from "../response/gzip-shared.ts";
+import { canJoinGzip } from "../response/gzip-frame.ts";
 import { GzipSink } from "../response/gzip-sink.ts";
 import { CONTENT_TYPES, type MediaType, WATCH_OFFER } from "../response/media-type.ts";
 import type { ResourceCodec } from "../response/resource-codec.ts";
@@ -84,7 +84,7 @@ function beginStream(
 ): ResponseSink | undefined {
   const isGzip =
     isWatchList &&
-    canGzipShared &&
+    canJoinGzip &&
     takesGzip(exchange, 0, 0) &&
     api.schema.gates.isEnabled("WatchListCompression");
   if (!isGzip) return exchange.begin(200, contentTypeOf(media));
