@@ -117,7 +117,10 @@ async function openApi(
   log: Logger,
   { workers, overrides }: Pick<MemberStore, "workers" | "overrides">,
 ): Promise<MemberApi> {
-  await untilStoreResponds(replica.kv, () => log.warn("no quorum yet: are the other members started?"));
+  await untilStoreResponds(replica.kv, () => {
+    if (leaders.leader === undefined) log.warn("no quorum yet: are the other members started?");
+    else log.info(`catching up with the leader, ${leaders.leader}, before serving requests`);
+  });
   await overrides?.untilResponding(replica.kv);
   const { members } = await replica.status();
   return serveMemberApi(options, credentials, log, {
