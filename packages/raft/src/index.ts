@@ -17,5 +17,5 @@ export {
   type SoftState,
 } from "./message.ts";
 export { allMembers, quorumIndex } from "./quorum.ts";
-export { Raft, type RaftStatus } from "./raft.ts";
+export { type FollowerStatus, Raft, type RaftStatus } from "./raft.ts";
 export { RAFT_DEFAULTS, type RaftConfig } from "./raft-config.ts";

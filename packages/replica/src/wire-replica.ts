@@ -246,6 +246,7 @@ export function wireReplica(
     log: raftLog,
     writer,
     snapshots,
+    followers: () => raft.status().progress.values(),
     backup: options.backup,
     stateBytes: () => applier.state.store.valueBytes,
     isShort: () => upkeep.isShortOfSpace,

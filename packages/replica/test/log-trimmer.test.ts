@@ -2,7 +2,7 @@ import { MemoryFileSystem, WriteAheadLog } from "@quorate/disk";
 import { MemoryOrderedStore, type StoreWrite } from "@quorate/mvcc";
 import { type Entry, MemoryRaftLog } from "@quorate/raft";
 import test from "ava";
-import { LogTrimmer } from "../src/log/log-trimmer.ts";
+import { LogTrimmer, type TrimmedLog } from "../src/log/log-trimmer.ts";
 import { LogWriter } from "../src/log/log-writer.ts";
 
 const CONF = { voters: [1n], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
@@ -22,7 +22,7 @@ class HeldStore extends MemoryOrderedStore {
   }
 }
 
-async function open() {
+async function open(more: Partial<TrimmedLog> = {}) {
   const fs = new MemoryFileSystem();
   const { log: durable } = await WriteAheadLog.open({ fs, ...IDENTITY });
   const log = new MemoryRaftLog();
@@ -40,6 +40,8 @@ async function open() {
     snapshots,
     isShort: () => false,
     stateBytes: () => 0,
+    followers: () => [],
+    ...more,
   });
   const reopened = async () => {
     await writer.drained();
@@ -72,4 +74,26 @@ test("a log that a snapshot is replacing is not trimmed, nor where the trim was 
   t.is(log.firstIndex(), 1);
   const { start } = await reopened();
   t.deepEqual(start, { index: 12, term: 2 });
+});
+
+test("beside a large state, the log waits for a follower that can still catch up from it", async (t) => {
+  const firstIndexWith = async (
+    match: number,
+    state: "probe" | "snapshot",
+    more: Partial<TrimmedLog> = {},
+  ) => {
+    const followers = () => [{ match, state }];
+    const { log, trimmer, store } = await open({ followers, stateBytes: () => 1 << 30, ...more });
+    log.trimTo(2, CONF);
+    store.synced.resolve();
+    await trimmer.check(10, CONF, store);
+    return log.firstIndex();
+  };
+  t.is(await firstIndexWith(2, "probe"), 3);
+  t.is(await firstIndexWith(0, "probe"), 3, "down since before the election");
+  t.is(await firstIndexWith(8, "probe"), 9, "caught up");
+  t.is(await firstIndexWith(1, "probe"), 9, "too far behind already");
+  t.is(await firstIndexWith(0, "snapshot"), 9);
+  t.is(await firstIndexWith(2, "probe", { stateBytes: () => 2 << 20 }), 9, "a snapshot is cheap");
+  t.is(await firstIndexWith(2, "probe", { isShort: () => true }), 9);
 });

@@ -4,7 +4,7 @@
  * (like etcd, 5,000 entries of 10,000).
  */
 import type { OrderedStore } from "@quorate/mvcc";
-import type { ConfState, MemoryRaftLog } from "@quorate/raft";
+import type { ConfState, FollowerStatus, MemoryRaftLog } from "@quorate/raft";
 import type { LogBackup } from "./log-backup.ts";
 import type { LogWriter } from "./log-writer.ts";
 
@@ -39,6 +39,9 @@ export const DEFAULT_TRIM: LogTrimmerOptions = {
 const HELD_TIMES = 6;
 const HELD_STATE_SHARE = 1 / 16;
 
+/** Within that bound, the log also waits for a follower that is down while it is this share of a snapshot. */
+const CHEAPER_STATE_SHARE = 1 / 2;
+
 /** The share of `bytesMax` that applies if the disk is nearly full: slow followers then get a snapshot. */
 const SHORT_SHARE = 1 / 8;
 
@@ -52,6 +55,8 @@ export interface TrimmedLog {
     /** A member that receives a snapshot needs the entries after this index; undefined if there is none. */
     neededFrom(keptFrom: number): number | undefined;
   };
+  /** Of a leader; empty for others. */
+  readonly followers: () => Iterable<Pick<FollowerStatus, "match" | "state">>;
   readonly backup?: Pick<LogBackup, "neededFrom">;
   readonly stateBytes: () => number;
   /** Whether the disk is nearly full. */
@@ -99,11 +104,24 @@ export class LogTrimmer {
     const kept = overBytes ? Math.min(entriesKept, applied >> 1) : entriesKept;
     // A snapshot transfer delays the trim, but not forever: the follower then needs another snapshot.
     const heldMax = bytesMax * HELD_TIMES + (isShort() ? 0 : stateBytes() * HELD_STATE_SHARE);
+    const cheaperBytes = isShort() ? 0 : Math.min(heldMax, stateBytes() * CHEAPER_STATE_SHARE);
+    if (Math.max(log.bytes, bytesMax) < cheaperBytes && this.#isNeededBefore(appliedIndex - kept))
+      return undefined;
     const needed = log.bytes < heldMax ? snapshots.neededFrom(appliedIndex - kept) : undefined;
     // So does a backup that lags, unless the disk is nearly full: it then continues with a snapshot.
     const unsaved = log.bytes < heldMax && !isShort() ? backup?.neededFrom() : undefined;
     const index = Math.min(needed ?? appliedIndex, unsaved ?? appliedIndex, appliedIndex - kept);
     return index < log.firstIndex() ? undefined : index;
+  }
+
+  /** Whether a follower needs entries up to `index` that are still there. A new leader's `match` is 0. */
+  #isNeededBefore(index: number): boolean {
+    const { log, followers } = this.#trimmed;
+    for (const { match, state } of followers()) {
+      if (state !== "snapshot" && match < index && (match === 0 || match >= log.firstIndex() - 1))
+        return true;
+    }
+    return false;
   }
 
   #trimTo(index: number, conf: ConfState): void {
