@@ -1,4 +1,4 @@
-import { gunzipSync } from "node:zlib";
+import { createGunzip, gunzipSync } from "node:zlib";
 import { SystemClock, seededRandom } from "@quorate/base";
 import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
@@ -71,14 +71,13 @@ test("a cache of deltas serves the same bytes as one of whole objects", async (t
     t.deepEqual([expected.status, ...same], [200, true, true], `${rest} as ${accept}`);
   }
 
-  const watched = async ({ admin }: typeof whole, accept: string) => {
-    const stream = admin.open(
-      "GET",
-      `${PODS}?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`,
-      { accept },
-    );
+  const watched = async ({ admin }: typeof whole, accept: string, isGzip = false) => {
+    const query = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+    const headers = { accept, ...(isGzip && { "accept-encoding": "gzip" }) };
+    const stream = admin.open("GET", `${PODS}?${query}`, undefined, headers);
+    t.teardown(() => stream.close());
     let bytes = Buffer.alloc(0);
-    for await (const chunk of stream) {
+    for await (const chunk of isGzip ? stream.pipe(createGunzip()) : stream) {
       bytes = Buffer.concat([bytes, chunk]);
       if (bytes.includes("initial-events-end")) break;
     }
@@ -87,5 +86,6 @@ test("a cache of deltas serves the same bytes as one of whole objects", async (t
   for (const accept of encodings) {
     const expected = await watched(whole, accept);
     t.true(expected.length > 80_000 && expected.equals(await watched(large, accept)), accept);
+    t.true(expected.equals(await watched(large, accept, true)), `${accept} with gzip`);
   }
 });

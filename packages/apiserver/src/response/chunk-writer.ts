@@ -1,5 +1,6 @@
 /** Joins the many small parts of a long response into pooled blocks. */
 import { takeBlock } from "@quorate/http2";
+import type { ByteSource } from "@quorate/registry";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 
 /** The chunks are pooled blocks, which the caller must release. */
@@ -17,12 +18,25 @@ export class ChunkWriter {
     let from = 0;
     while (part.length - from > PIECE_BYTES_MAX - this.#at) {
       from += part.copy(this.#block, this.#at, from, from + PIECE_BYTES_MAX - this.#at);
-      this.#full.push(this.#block.subarray(0, PIECE_BYTES_MAX));
-      this.#block = takeBlock(PIECE_BYTES_MAX);
-      this.#at = 0;
+      this.#nextBlock(PIECE_BYTES_MAX);
     }
     this.#block.set(from === 0 ? part : part.subarray(from), this.#at);
     this.#at += part.length - from;
+  }
+
+  /** What is no Buffer must fit a piece, as a delta does. */
+  writeSource(source: ByteSource): void {
+    if (Buffer.isBuffer(source)) this.write(source);
+    else {
+      if (source.length > PIECE_BYTES_MAX - this.#at) this.#nextBlock(this.#at);
+      this.#at += source.copy(this.#block, this.#at);
+    }
+  }
+
+  #nextBlock(filled: number): void {
+    this.#full.push(this.#block.subarray(0, filled));
+    this.#block = takeBlock(PIECE_BYTES_MAX);
+    this.#at = 0;
   }
 
   writeText(text: string): void {

@@ -39,6 +39,7 @@ export class GzipSink implements ResponseSink {
   #pending: Promise<void> | undefined;
   /** Writes that are yet to be deflated. */
   readonly #gathered: Buffer[] = [];
+  readonly #whenDeflated: (() => void)[] = [];
   #isDeflating = true;
   #isEnded = false;
   #checksum = 0;
@@ -71,8 +72,8 @@ export class GzipSink implements ResponseSink {
     this.#isDeflating = false;
   }
 
-  /** The bytes must never change. */
-  write(bytes: Buffer): boolean {
+  /** The bytes must not change before `written` is called, which it is only for those that are deflated. */
+  write(bytes: Buffer, written?: () => void): boolean {
     const isStored = !this.#isDeflating || bytes.length < DEFLATED_BYTES_MIN;
     if (isStored && this.#pending === undefined) {
       this.#count(bytes);
@@ -81,6 +82,7 @@ export class GzipSink implements ResponseSink {
       for (const part of parts) this.#sink.write(part);
       return !this.#sink.writableNeedDrain;
     }
+    if (written) this.#whenDeflated.push(written);
     if (this.#gathered.push(bytes) === 1) this.#enqueue(() => this.#deflateGathered());
     return false;
   }
@@ -88,9 +90,11 @@ export class GzipSink implements ResponseSink {
   /** Objects of one kind are alike: together they take a fraction of the time and space that each would. */
   async #deflateGathered(): Promise<void> {
     const parts = this.#gathered.splice(0);
+    const callbacks = this.#whenDeflated.splice(0);
     const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
     this.#count(bytes);
     const blocks = await deflatePiece(bytes).catch(() => Buffer.concat(storedParts(bytes)));
+    for (const written of callbacks) written();
     if (!this.destroyed) this.#sink.write(blocks);
   }
 

@@ -110,7 +110,7 @@ export class ResourceCodec {
     return stored.encoded(this.#partialForm, this.#encodePartial);
   }
 
-  /** `message` or `partialMessage` for a list, which must not hold a new buffer for each of its items. */
+  /** `message` or `partialMessage` for a list or watch, without a new buffer for a delta. */
   listedMessage(stored: StoredObject, isPartial: boolean): ByteSource {
     const source = this.#isStorage && stored.messageSource;
     if (!source) return isPartial ? this.partialMessage(stored) : this.message(stored);

@@ -79,11 +79,12 @@ function protobufFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, 
   const messageOf = (object: StoredObject) =>
     form === "" ? codec.message(object) : codec.partialMessage(object);
   const whole: Encode = (type, object) => encodeWatchFrame(type, kind, messageOf(object));
-  const head: Encode = (type, object) => watchFrameHead(type, kind, codec.listedMessage(object, form !== ""));
+  const sourceOf = (object: StoredObject) => codec.listedMessage(object, form !== "");
+  const head: Encode = (type, object) => watchFrameHead(type, kind, sourceOf(object));
   return (event, parts) => {
     const { object } = event;
     if (object.bytes < LARGE_EVENT_BYTES) parts.push(event.frame(key, whole));
-    else parts.push(event.frame(key, head), messageOf(object), ENVELOPE_TAIL);
+    else parts.push(event.frame(key, head), sourceOf(object), ENVELOPE_TAIL);
   };
 }
 

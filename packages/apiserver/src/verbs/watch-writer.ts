@@ -3,9 +3,10 @@
  * for a slow client: it stalls where it is, and costs the others nothing.
  */
 
-import type { ResponseSink } from "@quorate/http2";
-import type { ObjectWatch, WatchEvent } from "@quorate/registry";
+import { giveBlocks, type ResponseSink } from "@quorate/http2";
+import type { ByteSource, ObjectWatch, WatchEvent } from "@quorate/registry";
 import { bulkLane } from "../response/bulk-lane.ts";
+import { ChunkWriter } from "../response/chunk-writer.ts";
 import { joinFrames } from "./join-frames.ts";
 import type { TrackedWatch } from "./watch-tracker.ts";
 
@@ -18,7 +19,7 @@ const JOINED_BYTES_MAX = 128 * 1024;
 export const LARGE_EVENT_BYTES = 2048;
 
 /** Appends the parts of an event's frame, which are shared between watchers wherever they can be. */
-export type FrameEncoder = (event: WatchEvent, parts: Buffer[]) => void;
+export type FrameEncoder = (event: WatchEvent, parts: ByteSource[]) => void;
 
 /** Is notified of what a stream sends and when it ends. */
 export interface WatchObserver {
@@ -117,13 +118,14 @@ export class WatchWriter implements TrackedWatch {
   /** False where the client is to catch up first. */
   #send(events: readonly WatchEvent[]): boolean {
     const sink = this.#sink;
-    const parts: Buffer[] = [];
+    const parts: ByteSource[] = [];
     for (const event of events) this.#encode(event, parts);
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     const bytesMax = sink.joinsWrites ? events.length * LARGE_EVENT_BYTES : JOINED_BYTES_MAX;
     let goesOn = true;
-    if (parts.length > 1 && bytes <= bytesMax && !sink.keepsWrites)
+    if (!parts.every(Buffer.isBuffer)) goesOn = this.#sendCopied(parts);
+    else if (parts.length > 1 && bytes <= bytesMax && !sink.keepsWrites)
       goesOn = sink.write(joinFrames(parts, bytes));
     else for (const part of parts) goesOn = sink.write(part);
     this.#observer.sent(events.length, bytes);
@@ -131,6 +133,15 @@ export class WatchWriter implements TrackedWatch {
       this.#initialEventsSent();
       this.#initialEventsSent = undefined;
     }
+    return goesOn;
+  }
+
+  /** Deltas go through pooled blocks: a new buffer for each would keep V8 collecting the whole heap. */
+  #sendCopied(parts: readonly ByteSource[]): boolean {
+    const out = new ChunkWriter();
+    for (const part of parts) out.writeSource(part);
+    let goesOn = true;
+    for (const chunk of out.end()) goesOn = this.#sink.write(chunk, (error) => error ?? giveBlocks([chunk]));
     return goesOn;
   }
 

@@ -1,6 +1,7 @@
 /** GET of a collection with `watch=1`, and the legacy paths under /watch/. */
 
 import type { ResponseSink } from "@quorate/http2";
+import type { ByteSource } from "@quorate/registry";
 import { laggingWatch } from "../faults/lagging-watch.ts";
 import { scopeOf } from "../metrics/request-labels.ts";
 import { parseWatchOptions, readShardSelector } from "../request/list-options.ts";
@@ -113,9 +114,11 @@ function contentTypeOf({ encoding }: MediaType): string {
 /** WebSocket messages are delimited, so each is one part, and a protobuf frame needs no length prefix. */
 function messageEncoder(frame: FrameEncoder, { encoding }: MediaType): FrameEncoder {
   return (event, messages) => {
-    const parts: Buffer[] = [];
+    const parts: ByteSource[] = [];
     frame(event, parts);
-    const whole = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    const whole = Buffer.allocUnsafe(parts.reduce((bytes, { length }) => bytes + length, 0));
+    let at = 0;
+    for (const part of parts) at += part.copy(whole, at);
     messages.push(encoding === "json" ? whole : whole.subarray(FRAME_LENGTH_BYTES));
   };
 }
