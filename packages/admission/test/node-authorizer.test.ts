@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { type AccessAttributes, NodeAuthorizer, NodeReferenceInformer, type UserInfo } from "@quorate/auth";
 import { SystemClock, silent } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
@@ -137,4 +139,28 @@ test("who is no node is nobody's concern here", (t) => {
   const impostor = { ...node("n1"), groups: ["system:authenticated"] };
   const answer = new NodeAuthorizer(none).authorize(impostor, wanted("get", "/secrets", "pull"));
   t.deepEqual(answer, { decision: "noOpinion", reason: "" });
+});
+
+test("a pod whose references nobody has asked for does not keep its previous revision alive", async (t) => {
+  setFlagsFromString("--expose-gc");
+  const fixture = await openFixture();
+  const references = new NodeReferenceInformer(fixture.stores, new SystemClock(), silent);
+  t.teardown(() => [references.stop(), fixture.close()][1]);
+  await references.references();
+  const stored = await fixture.add(webPod);
+  const first = new WeakRef(await fixture.stores.store("", "pods").get("default", "p"));
+  const put = (name: string, filler: string) => {
+    const metadata = { ...stored.metadata, name, resourceVersion: undefined, annotations: { filler } };
+    const value = Buffer.from(JSON.stringify({ ...stored, metadata }));
+    return fixture.kv.put({ key: Buffer.from(`/registry/pods/default/${name}`), value });
+  };
+  await put("p", "");
+  // Pushes both revisions out of the cache's recent events.
+  for (let i = 0; i < 120; i++) {
+    await put("other", "x".repeat(100_000));
+    await references.references();
+  }
+  await new Promise(setImmediate);
+  runInNewContext("gc")();
+  t.is(first.deref(), undefined);
 });

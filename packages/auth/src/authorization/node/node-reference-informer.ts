@@ -56,8 +56,8 @@ const PARTS: readonly Part[] = [
     group: "",
     resource: "pods",
     set: (references, key, pod, previous) => {
-      const isRead = previous !== undefined && references.isRead(key);
-      if (isRead && POD_PATHS.every((path) => isUnchanged(pod, previous, path))) return;
+      if (previous !== undefined && references.isRead(key) && hasSameTargets(pod, previous)) return;
+      // Bound: no closure here may name `previous`. They share one scope, and this one is kept with the pod.
       place(references, key, pod, () => targetsOf(pod));
     },
   },
@@ -128,9 +128,11 @@ export class NodeReferenceInformer {
   }
 }
 
-function isUnchanged(object: StoredObject, previous: StoredObject, path: string): boolean {
-  const [now, before] = [object.bytesAt(path), previous.bytesAt(path)];
-  return now && before ? now.equals(before) : now === before;
+function hasSameTargets(pod: StoredObject, previous: StoredObject): boolean {
+  return POD_PATHS.every((path) => {
+    const [now, before] = [pod.bytesAt(path), previous.bytesAt(path)];
+    return now && before ? now.equals(before) : now === before;
+  });
 }
 
 function removeSource(references: NodeReferences, key: string): void {
