@@ -147,6 +147,8 @@ test("a call that waits in vain while others are answered takes the connection f
   let closed: Error | undefined;
   const sink = { batch: (batch: { changes: readonly Change[] }) => void changes.push(...batch.changes) };
   kv.watch(ALL, { ...sink, closed: (error) => (closed = error) });
+  // The watch must be open by then, or the slow call's limit would apply to opening it.
+  await kv.barrier();
   const slow = kv.range({ key: b("slow") }, { timeoutMs: 1_000 });
   await kv.put({ key: b("a"), value: b("1") });
   await t.throwsAsync(slow, { code: "TIMEOUT" });
