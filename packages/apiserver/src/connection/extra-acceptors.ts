@@ -34,8 +34,8 @@ export class ExtraAcceptors {
   /** Acts once. If no process can be started, it warns, and the server goes on by itself. */
   start(): void {
     const socket = (this.#server as { _handle?: SendHandle })._handle;
-    // An API worker does not accept: its connections are handed to it.
     if (this.#isStarted || this.#isClosed || !socket) return;
+    // An API worker does not accept: its connections are handed to it.
     if (cluster.isWorker || process.platform === "win32") return;
     this.#isStarted = true;
     try {

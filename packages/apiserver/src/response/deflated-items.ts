@@ -1,12 +1,12 @@
 /**
- * Compresses a list in runs of neighbouring objects, and keeps the runs for the next list of the
- * resource. Few objects change between two lists, and after a failover all controllers list at once, so most
- * runs are sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent.
+ * Compresses a list in runs of neighbouring objects, and keeps the runs for the next list of the resource.
+ * Few objects change between two lists, and after a failover all controllers list at once, so most runs are
+ * sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent.
  *
  * Bound: all runs are dropped after BYTES_MAX of them, and TTL_MS after the first. None retains an object.
  */
 import zlib from "node:zlib";
-import type { Clock } from "@quorate/base";
+import { BytePool, type Clock } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
 import type { StoredObject } from "@quorate/registry";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
@@ -18,6 +18,9 @@ const BYTES_MAX = 128 << 20;
 const TTL_MS = 120_000;
 /** Of the objects in a run. With what separates them, most runs fit one pooled block. */
 const RUN_BYTES_MAX = 112 << 10;
+
+/** In Node's pool a run would keep a slab of short-lived buffers. */
+const runPool = new BytePool();
 
 /** A list in which an item's bytes depend on nothing but its object. */
 export interface EncodedList {
@@ -127,7 +130,7 @@ function deflateRun(chunks: readonly Buffer[], count: number): Run {
   const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
   const deflated = deflatePiece(bytes).then((result) => {
     giveBlocks(chunks);
-    return Buffer.copyBytesFrom(result);
+    return runPool.copy(result);
   });
   return {
     count,

@@ -1,8 +1,7 @@
 /**
  * Caches the bodies of repeated large lists (a thundering herd): every node lists the Services after a
  * restart, and a flood repeats one request. From the second list of the very same objects on, the chunks are
- * joined only once. Objects are compared by identity, so that nothing stale or foreign can be
- * sent.
+ * joined only once. Objects are compared by identity, so that nothing stale or foreign can be sent.
  *
  * Bound: LISTS_MAX lists and BYTES_MAX of pieces, those that slow clients are still reading included.
  */

@@ -116,11 +116,18 @@ function messageEncoder(frame: FrameEncoder, { encoding }: MediaType): FrameEnco
   return (event, messages) => {
     const parts: ByteSource[] = [];
     frame(event, parts);
-    const whole = Buffer.allocUnsafe(parts.reduce((bytes, { length }) => bytes + length, 0));
-    let at = 0;
-    for (const part of parts) at += part.copy(whole, at);
+    const whole = wholeFrame(parts);
     messages.push(encoding === "json" ? whole : whole.subarray(FRAME_LENGTH_BYTES));
   };
+}
+
+/** A frame that is one buffer already stays shared between watchers. */
+function wholeFrame(parts: readonly ByteSource[]): Buffer {
+  if (parts.length === 1 && Buffer.isBuffer(parts[0])) return parts[0];
+  const whole = Buffer.allocUnsafe(parts.reduce((bytes, { length }) => bytes + length, 0));
+  let at = 0;
+  for (const part of parts) at += part.copy(whole, at);
+  return whole;
 }
 
 /** Without timeoutSeconds, the timeout is jittered so that watches don't all reconnect together. */

@@ -63,6 +63,11 @@ const encodingPool = new BytePool();
 
 type Labels = Readonly<Record<string, string>> | undefined;
 
+function jsonAt(json: Buffer, path: string): Buffer | undefined {
+  const at = pathOf(path).offsetIn(json);
+  return at < 0 ? undefined : json.subarray(at, valueEnd(json, at));
+}
+
 /** A revision of an object, immutable to all who share it. */
 export class CachedObject implements StoredObject {
   readonly namespace: string;
@@ -241,18 +246,14 @@ export class CachedObject implements StoredObject {
 
   valueAt(path: string): JsonValue | undefined {
     const messages = this.#ownMessages;
-    const bytes = this.#peeked;
-    if (messages) return messages.valueAt(bytes, path);
-    const at = pathOf(path).offsetIn(bytes);
-    return at < 0 ? undefined : parseJson(bytes.toString("utf8", at, valueEnd(bytes, at)));
+    if (messages) return messages.valueAt(this.#peeked, path);
+    const json = jsonAt(this.#peeked, path);
+    return json && parseJson(json.toString("utf8"));
   }
 
   bytesAt(path: string): Buffer | undefined {
     const messages = this.#ownMessages;
-    const bytes = this.#bytes;
-    if (messages) return messages.bytesAt(bytes, path);
-    const at = pathOf(path).offsetIn(bytes);
-    return at < 0 ? undefined : bytes.subarray(at, valueEnd(bytes, at));
+    return messages ? messages.bytesAt(this.#bytes, path) : jsonAt(this.#bytes, path);
   }
 
   metadataValue<Name extends keyof ObjectMeta>(name: Name): ObjectMeta[Name] | undefined {

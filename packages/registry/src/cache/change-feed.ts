@@ -77,7 +77,7 @@ export class ChangeFeed {
         const revision = await this.catchUp();
         const loaded = await this.#read([cache], revision);
         if (cache.isLoaded || this.#attaching.get(cache) !== changes) continue;
-        cache.install(loaded.get(cache)!.tree, revision);
+        cache.install(loaded.get(cache)!, revision);
         this.#attaching.delete(cache);
         const now = this.#clock.now();
         for (const change of changes) if (change.kv.modRevision > revision) this.#applyChange(change, now);
@@ -114,7 +114,7 @@ export class ChangeFeed {
     const state = this.#inherited.get(cache.prefix);
     if (!state) return;
     this.#inherited.delete(cache.prefix);
-    cache.install(state.tree, this.#revision, state.bytes);
+    cache.install(state, this.#revision);
   }
 
   /** Loads and starts to watch; retries until the store responds or the feed is closed. */
@@ -183,9 +183,9 @@ export class ChangeFeed {
     const caches = [...this.#caches.values()];
     const loaded = await this.#read(caches, revision);
     if (this.#closed) return;
-    for (const [cache, { tree }] of loaded) {
+    for (const [cache, state] of loaded) {
       this.#attaching.delete(cache);
-      cache.install(tree, revision);
+      cache.install(state, revision);
     }
     this.#advance(revision);
     this.#startWatch();

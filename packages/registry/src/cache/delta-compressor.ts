@@ -19,6 +19,7 @@ const hasBase = (object: CachedObject): boolean => object.base !== undefined;
 /** Lends one buffer to all objects that are compressed at once: as garbage they would cost many full GCs. */
 class ScratchPool extends BytePool {
   readonly #scratch = Buffer.allocUnsafeSlow(1 << 16);
+  readonly #kept = new BytePool();
 
   override allocate(bytes: number): Buffer {
     return fitsDelta(bytes) ? this.#scratch.subarray(0, bytes) : super.allocate(bytes);
@@ -26,7 +27,7 @@ class ScratchPool extends BytePool {
 
   /** Another server's value is not compressed. */
   override copy(bytes: Buffer): Buffer {
-    return Buffer.copyBytesFrom(bytes);
+    return this.#kept.copy(bytes);
   }
 }
 

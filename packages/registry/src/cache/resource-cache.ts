@@ -6,6 +6,7 @@
 import { BytePool, type Clock } from "@quorate/base";
 import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
 import { CacheEvent } from "./cache-event.ts";
+import type { CacheState } from "./cache-image.ts";
 import { CachedObject, type ForeignReader } from "./cached-object.ts";
 import { DeltaCompressor } from "./delta-compressor.ts";
 import { EventRing } from "./event-ring.ts";
@@ -24,8 +25,7 @@ interface PastState {
 }
 
 /** A state that is being read from the store. */
-export interface Loading {
-  readonly tree: ObjectTree;
+export interface Loading extends CacheState {
   add(key: string, revision: number, value: Uint8Array): void;
 }
 
@@ -39,15 +39,6 @@ export interface ResourceCacheOptions {
   readonly onChange?: ((key?: string) => void) | undefined;
   /** From this size on, objects are kept as deltas; see `delta-compressor.ts` for the default. */
   readonly largeBytes?: number | undefined;
-}
-
-function bytesOf(tree: ObjectTree): number {
-  let bytes = 0;
-  tree.visit("", undefined, (_key, object) => {
-    bytes += object.bytes;
-    return true;
-  });
-  return bytes;
 }
 
 /** The watch cache of one key prefix. */
@@ -122,7 +113,7 @@ export class ResourceCache {
   }
 
   /** Replaces the whole state with that of `revision`, and clears the ring. */
-  install(tree: ObjectTree, revision: number, bytes = bytesOf(tree)): void {
+  install({ tree, bytes }: CacheState, revision: number): void {
     this.#tree = tree;
     this.#indexes = new ObjectIndexes(tree);
     this.#ring = new EventRing(revision);
@@ -143,17 +134,19 @@ export class ResourceCache {
     return isKnown ? cached : this.objectOf(key, revision, value, pool);
   }
 
-  /** A tree for `install`, and the function that adds the stored values to it in key order. */
+  /** An empty state for `install`, to which the stored values are added in key order. */
   beginLoading(): Loading {
-    const tree = ObjectTree.empty();
-    let bytes = 0;
-    const add: Loading["add"] = (key, revision, value) => {
-      const make = (pool: BytePool) => this.known(key, revision, value, pool);
-      const object = this.#compressor.load(bytes, make) ?? make(this.#pool);
-      bytes += object.bytes;
-      tree.set(key, object);
+    const loading = {
+      tree: ObjectTree.empty(),
+      bytes: 0,
+      add: (key: string, revision: number, value: Uint8Array): void => {
+        const make = (pool: BytePool) => this.known(key, revision, value, pool);
+        const object = this.#compressor.load(loading.bytes, make) ?? make(this.#pool);
+        loading.bytes += object.bytes;
+        loading.tree.set(key, object);
+      },
     };
-    return { tree, add };
+    return loading;
   }
 
   /** A put at `revision`. */
