@@ -17,6 +17,8 @@ export class BackwardWriter {
   #buffer = spare ?? Buffer.allocUnsafeSlow(START_BYTES);
   /** First byte in use. */
   #at = START_BYTES;
+  /** Of the buffer, whose own `length` is a call until the code is optimized. */
+  #size = START_BYTES;
 
   constructor() {
     spare = undefined;
@@ -24,14 +26,14 @@ export class BackwardWriter {
 
   /** Bytes written so far: the difference of two readings is the length of what lies between. */
   get length(): number {
-    return this.#buffer.length - this.#at;
+    return this.#size - this.#at;
   }
 
   /** A copy of what has been written; the writer is not to be used again. */
   finish(): Buffer {
     const bytes = Buffer.allocUnsafe(this.length);
     this.#buffer.copy(bytes, 0, this.#at);
-    if (this.#buffer.length === START_BYTES) spare = this.#buffer;
+    if (this.#size === START_BYTES) spare = this.#buffer;
     return bytes;
   }
 
@@ -55,6 +57,12 @@ export class BackwardWriter {
       rest = Math.floor(rest / 128);
     }
     this.#buffer[this.#at + bytes - 1] = rest;
+  }
+
+  /** The length and the tag of the nested message that has been written since `length` was `before`. */
+  delimit(before: number, tag: number): void {
+    this.unsigned(this.length - before);
+    this.unsigned(tag);
   }
 
   /** An int32 or int64: ten bytes where negative. */
@@ -126,11 +134,12 @@ export class BackwardWriter {
   #reserve(bytes: number): void {
     if (this.#at >= bytes) return;
     const used = this.length;
-    const size = Math.max(this.#buffer.length * 2, used + bytes);
+    const size = Math.max(this.#size * 2, used + bytes);
     if (size >= TWO_32) throw new RangeError("a protobuf message can't be larger than 4 GiB");
     const grown = Buffer.allocUnsafe(size);
     this.#buffer.copy(grown, size - used, this.#at);
     this.#buffer = grown;
+    this.#size = size;
     this.#at = size - used;
   }
 }

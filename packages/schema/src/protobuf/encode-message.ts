@@ -1,7 +1,8 @@
 /**
  * An object as a protobuf message, byte for byte as kube-apiserver's generated code writes it: plain scalars,
  * strings and structs always (zero where absent), pointers, lists and maps only when they are there, fields
- * ascending, map entries by key.
+ * ascending, map entries by key. Each struct has a generated writer (`generate-writer.ts`); what those share
+ * is here.
  */
 import {
   type JsonObject,
@@ -15,14 +16,9 @@ import { parseInstant } from "../decode/time-text.ts";
 import * as plan from "../decode/type-plan.ts";
 import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { BackwardWriter } from "./backward-writer.ts";
+import { generateStructWriter, type StructWriter } from "./generate-writer.ts";
 import { hasLazyFields, untouchedField } from "./lazy-fields.ts";
-import {
-  type ProtoField,
-  type ProtoMessage,
-  type ProtoPlan,
-  type ProtoValue,
-  protoPlanOf,
-} from "./proto-plan.ts";
+import { type ProtoField, type ProtoPlan, type ProtoValue, protoPlanOf } from "./proto-plan.ts";
 
 const TAG_1_BYTES = 0x0a;
 const TAG_2_BYTES = 0x12;
@@ -32,66 +28,39 @@ const TAG_2_VARINT = 0x10;
 /** Where kube-apiserver's zero time would be: written as an empty message. */
 const ZERO_TIME = "0001-01-01T00:00:00Z";
 
+const structWriters = new WeakMap<ProtoPlan, StructWriter>();
+
 /** The message of a decoded, normalised object, without envelope. The caller owns the bytes. */
 export function encodeMessage(type: TypeTable, object: JsonObject, resolve: plan.Resolve): Buffer {
   const writer = new BackwardWriter();
-  writeStruct(writer, protoPlanOf(type, resolve), object);
+  structWriterOf(protoPlanOf(type, resolve))(writer, object);
   return writer.finish();
 }
 
-/** The fields of each open struct, in JSON's order. An object has far fewer keys than its type has fields. */
-const values: (JsonValue | Buffer | undefined)[] = [];
-
-/** Writes the fields of a struct; `base` is where the structs around it end in `values`. */
-export function writeStruct(writer: BackwardWriter, struct: ProtoPlan, object: JsonObject, base = 0): void {
-  const top = base + struct.fields.length;
-  for (let i = base; i < top; i++) values[i] = undefined;
-  const isLazy = hasLazyFields(object);
-  for (const name in object) {
-    const field = struct.byName.get(name);
-    if (field === undefined) continue;
-    const bytes = isLazy ? untouchedField(object, name)?.bytes : undefined;
-    values[base + field.index] = bytes ?? object[name] ?? undefined;
+/** The writer of a struct, generated on the first call. */
+export function structWriterOf(struct: ProtoPlan): StructWriter {
+  let write = structWriters.get(struct);
+  if (write === undefined) {
+    write = generateStructWriter(struct, {
+      structWriterOf,
+      writeValue,
+      writeMap,
+      hasLazyFields,
+      untouchedField,
+    });
+    structWriters.set(struct, write);
   }
-  writeFields(writer, struct.message, base, top);
+  return write;
 }
 
-function writeFields(writer: BackwardWriter, { entries }: ProtoMessage, base: number, top: number): void {
-  for (let i = entries.length - 1; i >= 0; i--) {
-    const entry = entries[i]!;
-    if (entry.embedded !== undefined) {
-      const before = writer.length;
-      writeFields(writer, entry.embedded, base, top);
-      writer.unsigned(writer.length - before);
-      writer.unsigned(entry.tag);
-      continue;
-    }
-    const value = values[base + entry.index];
-    if (value === undefined && !entry.isAlwaysWritten) continue;
-    values[base + entry.index] = undefined;
-    if (value instanceof Uint8Array) writer.raw(value);
-    else if (!entry.isRepeated) {
-      writeValue(writer, entry.value, value, top);
-      writer.unsigned(entry.tag);
-    } else if (entry.value.code === plan.MAP) writeMap(writer, entry, value as JsonObject, top);
-    else writeList(writer, entry.value.elem!, entry.tag, value as JsonValue[], top);
-  }
-}
-
-function writeList(
-  writer: BackwardWriter,
-  elem: ProtoValue,
-  tag: number,
-  list: JsonValue[],
-  top: number,
-): void {
+function writeWrappedList(writer: BackwardWriter, elem: ProtoValue, list: JsonValue[]): void {
   for (let i = list.length - 1; i >= 0; i--) {
-    writeValue(writer, elem, list[i] ?? undefined, top);
-    writer.unsigned(tag);
+    writeValue(writer, elem, list[i] ?? undefined);
+    writer.byte(TAG_1_BYTES);
   }
 }
 
-function writeMap(writer: BackwardWriter, entry: ProtoField, map: JsonObject, top: number): void {
+function writeMap(writer: BackwardWriter, entry: ProtoField, map: JsonObject): void {
   const elem = entry.value.elem!;
   const keys = Object.keys(map);
   if (keys.length > 1) keys.sort(keys.some((key) => SURROGATE.test(key)) ? byBytes : undefined);
@@ -100,13 +69,12 @@ function writeMap(writer: BackwardWriter, entry: ProtoField, map: JsonObject, to
     const before = writer.length;
     const value = map[key] ?? undefined;
     if (value !== undefined || elem.code !== plan.BYTES) {
-      writeValue(writer, elem, value, top);
+      writeValue(writer, elem, value);
       writer.unsigned(2 * 8 + elem.wire);
     }
     writer.string(key);
     writer.byte(TAG_1_BYTES);
-    writer.unsigned(writer.length - before);
-    writer.unsigned(entry.tag);
+    writer.delimit(before, entry.tag);
   }
 }
 
@@ -118,7 +86,7 @@ function byBytes(a: string, b: string): number {
 }
 
 /** A value without its tag; undefined is Go's zero value. */
-function writeValue(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined, top: number): void {
+function writeValue(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined): void {
   switch (of.code) {
     case plan.STRING:
       writer.string((value as string | undefined) ?? "");
@@ -137,21 +105,16 @@ function writeValue(writer: BackwardWriter, of: ProtoValue, value: JsonValue | u
       return;
     default: {
       const before = writer.length;
-      writeMessage(writer, of, value, top);
+      writeMessage(writer, of, value);
       writer.unsigned(writer.length - before);
     }
   }
 }
 
-function writeMessage(
-  writer: BackwardWriter,
-  of: ProtoValue,
-  value: JsonValue | undefined,
-  top: number,
-): void {
+function writeMessage(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined): void {
   switch (of.code) {
     case plan.STRUCT:
-      writeStruct(writer, of.struct, (value as JsonObject | undefined) ?? {}, top);
+      structWriterOf(of.struct)(writer, (value as JsonObject | undefined) ?? {});
       return;
     case plan.TIME:
     case plan.MICRO_TIME:
@@ -175,10 +138,10 @@ function writeMessage(
       writer.byte(TAG_1_BYTES);
       return;
     case plan.LIST:
-      writeList(writer, of.elem!, TAG_1_BYTES, (value as JsonValue[] | undefined) ?? [], top);
+      writeWrappedList(writer, of.elem!, (value as JsonValue[] | undefined) ?? []);
       return;
     default:
-      writeUnion(writer, of, value, top);
+      writeUnion(writer, of, value);
   }
 }
 
@@ -205,21 +168,21 @@ function writeIntOrString(writer: BackwardWriter, value: JsonValue | undefined):
  * JSONSchemaPropsOrBool { 1 allows, 2 schema }, …OrArray { 1 schema, 2 schemas }, …OrStringArray { 1 schema,
  * 2 texts }.
  */
-function writeUnion(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined, top: number): void {
+function writeUnion(writer: BackwardWriter, of: ProtoValue, value: JsonValue | undefined): void {
   if (of.plan.table.type === "schemaOrBool") {
     const isSchema = typeof value === "object" && value !== null;
-    if (isSchema) writeSchema(writer, of, value, TAG_2_BYTES, top);
+    if (isSchema) writeSchema(writer, of, value, TAG_2_BYTES);
     writer.byte(isSchema || value === true ? 1 : 0);
     writer.byte(TAG_1_VARINT);
     return;
   }
   if (!Array.isArray(value)) {
-    if (value !== undefined && value !== null) writeSchema(writer, of, value, TAG_1_BYTES, top);
+    if (value !== undefined && value !== null) writeSchema(writer, of, value, TAG_1_BYTES);
     return;
   }
   for (const item of [...value].reverse()) {
     if (typeof item !== "string") {
-      writeSchema(writer, of, item, TAG_2_BYTES, top);
+      writeSchema(writer, of, item, TAG_2_BYTES);
       continue;
     }
     writer.string(item);
@@ -227,15 +190,8 @@ function writeUnion(writer: BackwardWriter, of: ProtoValue, value: JsonValue | u
   }
 }
 
-function writeSchema(
-  writer: BackwardWriter,
-  of: ProtoValue,
-  value: JsonValue,
-  tag: number,
-  top: number,
-): void {
+function writeSchema(writer: BackwardWriter, of: ProtoValue, value: JsonValue, tag: number): void {
   const before = writer.length;
-  writeStruct(writer, of.struct, value as JsonObject, top);
-  writer.unsigned(writer.length - before);
-  writer.byte(tag);
+  structWriterOf(of.struct)(writer, value as JsonObject);
+  writer.delimit(before, tag);
 }

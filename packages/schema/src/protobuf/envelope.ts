@@ -176,7 +176,8 @@ export function protobufListFrame(
   };
 }
 
-function itemHeadBytes(length: number): number {
+/** The bytes of a one-byte tag and of a length. */
+export function itemHeadBytes(length: number): number {
   let bytes = 2;
   for (let rest = length; rest > 0x7f; rest = Math.floor(rest / 128)) bytes++;
   return bytes;
@@ -189,7 +190,7 @@ export function writeItemHead(into: Buffer, at: number, length: number): number 
 }
 
 /** Returns the place behind it. */
-export function writeVarint(into: Buffer | number[], at: number, value: number): number {
+export function writeVarint(into: Buffer, at: number, value: number): number {
   let place = at;
   let rest = value;
   for (; rest > 0x7f; rest = Math.floor(rest / 128)) into[place++] = (rest % 128) | 0x80;
@@ -220,8 +221,10 @@ export function watchFrameHead(eventType: string, gvk: GroupVersionKind, message
 
 /** The metadata is field 1 of every kind: a tag, a varint length, the bytes. Reads only tag and length. */
 export function endOfMetadata(message: Uint8Array): number {
-  let [at, length] = [1, 0];
-  do length += (message[at]! & 0x7f) * 128 ** (at - 1);
-  while (message[at++]! > 0x7f);
-  return at + length;
+  let length = 0;
+  for (let at = 1, factor = 1; ; at++, factor *= 128) {
+    const byte = message[at]!;
+    length += (byte & 0x7f) * factor;
+    if (!(byte > 0x7f)) return at + 1 + length;
+  }
 }

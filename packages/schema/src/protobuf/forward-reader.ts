@@ -21,11 +21,20 @@ export class ForwardReader {
   readonly #listedObjectsMax: number;
   #listedObjects = 0;
   at: number;
+  /** Large fields become lazy ones; see `lazy-fields.ts`. */
+  isLazy = false;
 
   constructor(buffer: Buffer, at = 0, listedObjectsMax = Number.POSITIVE_INFINITY) {
     this.#listedObjectsMax = listedObjectsMax;
     this.#buffer = buffer;
     this.at = at;
+  }
+
+  /** Only for a message that `encodeMessage` wrote. */
+  static lazy(buffer: Buffer): ForwardReader {
+    const reader = new ForwardReader(buffer);
+    reader.isLazy = true;
+    return reader;
   }
 
   get size(): number {

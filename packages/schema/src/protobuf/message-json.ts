@@ -4,9 +4,9 @@
  */
 import { objectJson } from "@quorate/object";
 import * as plan from "../decode/type-plan.ts";
-import { readScalar } from "./decode-message.ts";
 import { ForwardReader } from "./forward-reader.ts";
 import type { ProtoField, ProtoMessage, ProtoPlan, ProtoValue } from "./proto-plan.ts";
+import { readScalar } from "./read-scalar.ts";
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;

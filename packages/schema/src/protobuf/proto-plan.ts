@@ -11,7 +11,9 @@ import {
   LIST,
   MAP,
   planOf,
+  RAW,
   type Resolve,
+  STRUCT,
   type TypePlan,
   type ValuePlan,
 } from "../decode/type-plan.ts";
@@ -58,6 +60,8 @@ export class ProtoField {
   readonly isRepeated: boolean;
   /** What is not a pointer, list, map or byte string is written even when absent. */
   readonly isAlwaysWritten: boolean;
+  /** It can be large, and so a lazy field. */
+  readonly mayBeLazy: boolean;
   readonly tag: number;
   readonly embedded = undefined;
 
@@ -68,6 +72,8 @@ export class ProtoField {
     const isList = plan.code === LIST && !plan.table.wrapped;
     this.isRepeated = isList || plan.code === MAP;
     this.isAlwaysWritten = !plan.pointer && plan.code < LIST && plan.code !== BYTES;
+    const { code } = plan.elem ?? plan;
+    this.mayBeLazy = code === STRUCT || code === RAW;
     this.tag = number * 8 + (isList ? this.value.elem! : this.value).wire;
   }
 }

@@ -11,9 +11,9 @@ import type { FieldMask } from "../field-mask.ts";
 import type { TypeTable } from "../kind.ts";
 import { apiVersionOf, type SchemaRegistry } from "../schema-registry.ts";
 import { BackwardWriter } from "./backward-writer.ts";
-import { MessageDecoder } from "./decode-message.ts";
-import { writeStruct } from "./encode-message.ts";
-import { envelopeNames, writeVarint } from "./envelope.ts";
+import { readField, structReaderOf } from "./decode-message.ts";
+import { structWriterOf } from "./encode-message.ts";
+import { envelopeNames, itemHeadBytes, writeVarint } from "./envelope.ts";
 import { ForwardReader } from "./forward-reader.ts";
 import { shallowCopy } from "./lazy-fields.ts";
 import { maskType } from "./mask-type.ts";
@@ -65,9 +65,8 @@ export class StoredMessages {
     stored.metadata.resourceVersion = undefined;
     if (stored.metadata.selfLink !== undefined) stored.metadata.selfLink = undefined;
     const writer = new BackwardWriter();
-    writeStruct(writer, this.#plan, stored as unknown as JsonObject);
-    writer.unsigned(writer.length);
-    writer.byte(TAG_MESSAGE);
+    structWriterOf(this.#plan)(writer, stored as unknown as JsonObject);
+    writer.delimit(0, TAG_MESSAGE);
     writer.raw(this.#names);
     return writer.finish();
   }
@@ -91,12 +90,10 @@ export class StoredMessages {
     const { metadataStart, metadataEnd, start, end } = versionPlace(message);
     const version = String(revision);
     const metadataBytes = metadataEnd - metadataStart - (end - start) + 1 + version.length;
-    const head = [TAG_METADATA];
-    writeVarint(head, 1, metadataBytes);
-    const length = head.length + metadataBytes + message.length - metadataEnd;
+    const length = itemHeadBytes(metadataBytes) + metadataBytes + message.length - metadataEnd;
     const out = pool ? pool.allocate(length) : Buffer.allocUnsafe(length);
-    let at = 0;
-    for (const byte of head) out[at++] = byte;
+    out[0] = TAG_METADATA;
+    let at = writeVarint(out, 1, metadataBytes);
     for (let i = metadataStart; i < start; i++) out[at++] = message[i]!;
     out[at++] = version.length;
     for (let i = 0; i < version.length; i++) out[at++] = version.charCodeAt(i);
@@ -121,9 +118,9 @@ export class StoredMessages {
   }
 
   #decode(plan: ProtoPlan, message: Buffer, isLazy: boolean): KubernetesObject {
-    const decoder = new MessageDecoder(new ForwardReader(message), isLazy);
+    const reader = isLazy ? ForwardReader.lazy(message) : new ForwardReader(message);
     const object = { kind: this.#kind, apiVersion: this.#apiVersion };
-    return decoder.struct(plan, message.length, object) as unknown as KubernetesObject;
+    return structReaderOf(plan)(reader, message.length, object, 0) as unknown as KubernetesObject;
   }
 
   /** Valid until the next JSON of any message is written. */
@@ -143,7 +140,7 @@ export class StoredMessages {
     const last = fields.at(-1);
     const reader = new ForwardReader(message);
     const end = enter(reader, fields, fields.length - 1);
-    return last && end >= 0 ? new MessageDecoder(reader).field(last, end) : undefined;
+    return last && end >= 0 ? readField(reader, last, end) : undefined;
   }
 
   /** The encoding of the struct, list or map at such a path; undefined if it is absent. */

@@ -1,0 +1,83 @@
+/**
+ * Generates the function that writes one struct as protobuf, last field first. For `{ 1: name, 2: ports[] }`
+ * it is about:
+ *
+ *   value = object["ports"];
+ *   if (value !== undefined && value !== null) for (let i = value.length - 1; i >= 0; i--) {
+ *     const before = writer.length; writePort(writer, value[i] ?? EMPTY); writer.delimit(before, 18);
+ *   }
+ *   value = object["name"];
+ *   writer.string(value ?? ""); writer.unsigned(10);
+ */
+import type { JsonObject } from "@quorate/object";
+import * as plan from "../decode/type-plan.ts";
+import type { BackwardWriter } from "./backward-writer.ts";
+import { GeneratedFunction } from "./generated-function.ts";
+import type { ProtoField, ProtoMessage, ProtoPlan, ProtoValue } from "./proto-plan.ts";
+
+/** Writes the fields of a struct, without its tag and length. */
+export type StructWriter = (writer: BackwardWriter, object: JsonObject) => void;
+
+/** What generated writers call; see `encode-message.ts`. */
+export type WriterImports = { readonly structWriterOf: (struct: ProtoPlan) => StructWriter } & Record<
+  "writeValue" | "writeMap" | "hasLazyFields" | "untouchedField",
+  unknown
+>;
+
+/** A new writer of a struct. */
+export function generateStructWriter(struct: ProtoPlan, imports: WriterImports): StructWriter {
+  const source = new WriterSource(imports);
+  const isLazy = struct.fields.some((field) => field?.mayBeLazy) && "hasLazyFields(object)";
+  const body = `const isLazy = ${isLazy};\nlet value;\n${source.fields(struct.message)}`;
+  return source.code.compile(`write ${struct.json.type.name}`, "writer, object", body);
+}
+
+/** The parts of one writer. */
+class WriterSource {
+  readonly code: GeneratedFunction;
+  readonly #imports: WriterImports;
+
+  constructor(imports: WriterImports) {
+    this.code = new GeneratedFunction({ ...imports, EMPTY: {} });
+    this.#imports = imports;
+  }
+
+  fields({ entries }: ProtoMessage): string {
+    const parts = entries.map((entry) =>
+      entry.embedded ? delimited(entry.tag, this.fields(entry.embedded)) : this.#field(entry),
+    );
+    return parts.reverse().join("\n");
+  }
+
+  #field(field: ProtoField): string {
+    const name = JSON.stringify(field.plan.name);
+    const condition = field.isAlwaysWritten ? "" : "if (value !== undefined && value !== null)";
+    const write = `value = object[${name}]; ${condition} { ${this.#fieldValue(field)} }`;
+    if (!field.mayBeLazy) return write;
+    return `if (isLazy && (value = untouchedField(object, ${name}))) writer.raw(value.bytes); else { ${write} }`;
+  }
+
+  #fieldValue(field: ProtoField): string {
+    const { tag, value: of } = field;
+    if (!field.isRepeated) return this.#value(of, tag, "value");
+    if (of.code === plan.MAP) return `writeMap(writer, ${this.code.constant(field)}, value);`;
+    return `for (let i = value.length - 1; i >= 0; i--) { ${this.#value(of.elem!, tag, "value[i]")} }`;
+  }
+
+  #value(of: ProtoValue, tag: number, value: string): string {
+    if (of.code === plan.STRING) return `writer.string(${value} ?? ""); writer.unsigned(${tag});`;
+    if (of.code !== plan.STRUCT) {
+      return `writeValue(writer, ${this.code.constant(of)}, ${value} ?? undefined); writer.unsigned(${tag});`;
+    }
+    const { structWriterOf } = this.#imports;
+    return delimited(
+      tag,
+      `${this.code.lazyConstant(() => structWriterOf(of.struct))}(writer, ${value} ?? EMPTY);`,
+    );
+  }
+}
+
+/** Statements that write a nested message, then its length and tag. */
+function delimited(tag: number, statements: string): string {
+  return `{ const before = writer.length; ${statements} writer.delimit(before, ${tag}); }`;
+}
