@@ -20,6 +20,7 @@ const subdomainRegex = new RegExp(`^${SUBDOMAIN}$`);
 const underscoreRegex = new RegExp(`^${UNDERSCORE}$`);
 const dns1035Regex = new RegExp(`^${DNS1035}$`);
 const qualifiedRegex = new RegExp(`^${QUALIFIED}$`);
+const prefixedRegex = new RegExp(`^(${SUBDOMAIN}/)?${QUALIFIED}$`);
 const labelValueRegex = new RegExp(`^${LABEL_VALUE}$`);
 const wildcardRegex = new RegExp(`^\\*\\.${SUBDOMAIN}$`);
 const percentRegex = new RegExp(`^${PERCENT}$`);
@@ -134,7 +135,7 @@ export function checkWildcardSubdomain(value: string): string[] {
 
 /** `[prefix/]name`: label keys, annotation keys, finalizers, resource names. */
 export function checkQualifiedName(value: string): string[] {
-  if (value.length <= LABEL_BYTES_MAX && qualifiedRegex.test(value)) return [];
+  if (value.length <= LABEL_BYTES_MAX && prefixedRegex.test(value)) return [];
   const parts = value.split("/");
   const errors: string[] = [];
   const examples = () => regexText(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc");

@@ -53,7 +53,9 @@ export class ObjectLookup {
 
   /** As `list`, but undecoded: for large results. */
   async listStored(group: string, resource: string, namespace = ""): Promise<readonly StoredObject[]> {
-    const { items } = await this.#stores.store(group, resource).list({ namespace, resourceVersion: "0" });
+    const store = this.#stores.store(group, resource);
+    if (store.cached?.countIn(namespace) === 0) return [];
+    const { items } = await store.list({ namespace, resourceVersion: "0" });
     return items;
   }
 }

@@ -1,7 +1,8 @@
 /** Namespace objects for selectors and expressions: decoded once per revision, and shared. */
 import { type KubernetesObject, notFound } from "@quorate/object";
-import type { ObjectLookup, StoredObject } from "@quorate/registry";
+import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionRequest } from "../admission.ts";
+import { perRevision } from "../per-revision.ts";
 
 const NAMESPACES = { group: "", resource: "namespaces" };
 
@@ -18,7 +19,7 @@ export function namespaceOf(request: AdmissionRequest): string {
 /** Gives namespaces by name. */
 export class NamespaceLookup {
   readonly #objects: ObjectLookup;
-  readonly #decoded = new WeakMap<StoredObject, KubernetesObject>();
+  readonly #decoded = perRevision((stored) => stored.decode());
 
   constructor(objects: ObjectLookup) {
     this.#objects = objects;
@@ -28,11 +29,6 @@ export class NamespaceLookup {
   async get(name: string): Promise<KubernetesObject> {
     const stored = await this.#objects.find("", "namespaces", "", name);
     if (stored === undefined) throw notFound(NAMESPACES, name);
-    let namespace = this.#decoded.get(stored);
-    if (namespace === undefined) {
-      namespace = stored.decode();
-      this.#decoded.set(stored, namespace);
-    }
-    return namespace;
+    return this.#decoded(stored);
   }
 }

@@ -45,8 +45,13 @@ type Checked = JsonValue | undefined | typeof NONE;
  */
 export function checkObject(type: TypeTable, value: unknown, resolve: Resolve): CheckedObject {
   const reader = new Reader();
-  const object = reader.struct(plan.planOf(type, resolve), value, type.name.split(".").slice(-2).join("."));
+  const object = reader.struct(plan.planOf(type, resolve), value, goTypeOf(type));
   return { object, unknownFields: reader.unknown === undefined ? [] : [...reader.unknown] };
+}
+
+/** `v1.Pod` for `io.k8s.api.core.v1.Pod`. */
+function goTypeOf({ name }: TypeTable): string {
+  return name.slice(name.lastIndexOf(".", name.lastIndexOf(".") - 1) + 1);
 }
 
 class Reader {

@@ -5,6 +5,8 @@
 
 const LENGTH_MAX = 64;
 const SLOTS = 4096;
+/** Similar names differ at their ends. A collision only costs a miss. */
+const HASHED_BYTES = 5;
 
 const texts = new Array<string>(SLOTS).fill("");
 const lengths = new Uint8Array(SLOTS);
@@ -15,8 +17,9 @@ export function utf8At(bytes: Buffer, start: number, end: number): string {
   const length = end - start;
   if (length === 0) return "";
   if (length > LENGTH_MAX) return bytes.toString("utf8", start, end);
-  let hash = length;
-  for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + bytes[at]!) | 0;
+  let hash = (length << 16) | (bytes[start]! << 8) | bytes[start + (length >> 1)]!;
+  for (let at = Math.max(start, end - HASHED_BYTES); at < end; at++)
+    hash = (Math.imul(hash, 31) + bytes[at]!) | 0;
   const slot = (hash ^ (hash >>> 12)) & (SLOTS - 1);
   const offset = slot * LENGTH_MAX - start;
   let at = start;

@@ -3,9 +3,10 @@
  * namespaces can't be deleted. Updates and deletions are always let through, so that a terminating namespace
  * can be emptied.
  */
-import { forbiddenAccess, notFound, objectIn, stringIn } from "@quorate/object";
-import type { ObjectLookup, StoredObject } from "@quorate/registry";
+import { forbiddenAccess, notFound, stringIn } from "@quorate/object";
+import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 
 const IMMORTAL: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
@@ -17,8 +18,9 @@ const REVIEWS: ReadonlySet<string> = new Set(["localsubjectaccessreviews"]);
 export class NamespaceLifecycle implements AdmissionPlugin {
   readonly name = "NamespaceLifecycle";
   readonly #objects: ObjectLookup;
-  /** Phases are read once for each revision of a namespace. */
-  readonly #terminating = new WeakMap<StoredObject, boolean>();
+  readonly #isTerminating = perRevision(
+    (namespace) => stringIn(namespace.decode().status, "phase") === "Terminating",
+  );
 
   constructor(objects: ObjectLookup) {
     this.#objects = objects;
@@ -54,15 +56,6 @@ export class NamespaceLifecycle implements AdmissionPlugin {
       },
     ];
     throw rejection;
-  }
-
-  #isTerminating(namespace: StoredObject): boolean {
-    let known = this.#terminating.get(namespace);
-    if (known === undefined) {
-      known = stringIn(objectIn(namespace.decode(), "status"), "phase") === "Terminating";
-      this.#terminating.set(namespace, known);
-    }
-    return known;
   }
 }
 

@@ -21,6 +21,7 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 import { POD_TEMPLATES } from "../pods/pod-templates.ts";
 import { NamespacePods } from "./namespace-pods.ts";
@@ -50,6 +51,9 @@ const ANNOTATION = "pod-security.kubernetes.io/";
 export class PodSecurity implements AdmissionPlugin {
   readonly name = "PodSecurity";
   readonly #objects: ObjectLookup;
+  readonly #labelledPolicy = perRevision((namespace) =>
+    policyOfLabels(stringMapIn(namespace.decode().metadata, "labels"), this.#configuration.defaults),
+  );
   readonly #clock: Clock;
   readonly #configuration: PodSecurityConfiguration;
   readonly #metrics: PodSecurityMetrics;
@@ -197,10 +201,8 @@ export class PodSecurity implements AdmissionPlugin {
   }
 
   async #policyOf(name: string): Promise<LabelledPolicy | undefined> {
-    const namespace = (await this.#objects.find("", "namespaces", "", name))?.decode();
-    return (
-      namespace && policyOfLabels(stringMapIn(namespace.metadata, "labels"), this.#configuration.defaults)
-    );
+    const namespace = await this.#objects.find("", "namespaces", "", name);
+    return namespace && this.#labelledPolicy(namespace);
   }
 }
 

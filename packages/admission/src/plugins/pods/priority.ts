@@ -4,6 +4,7 @@ import { isTrueIn, type JsonObject, type KubernetesObject, numberIn, stringIn } 
 import type { ObjectLookup } from "@quorate/registry";
 import type { PodSpec } from "@quorate/schema/api/core/v1";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
@@ -22,6 +23,18 @@ interface Standing {
   /** "" if the class sets no preemptionPolicy. */
   readonly preemption: string;
 }
+
+const NO_CLASS: Standing = { className: "", priority: 0, preemption: DEFAULT_PREEMPTION };
+
+const readClass = perRevision((stored) => {
+  const object = stored.decode();
+  return {
+    className: stored.name,
+    priority: numberIn(object, "value"),
+    preemption: stringIn(object, "preemptionPolicy"),
+    isDefault: isTrueIn(object, "globalDefault"),
+  };
+});
 
 /** Fills in the priority of new pods, and keeps it. */
 export class Priority implements AdmissionPlugin {
@@ -59,9 +72,8 @@ export class Priority implements AdmissionPlugin {
 
   async #setPriority(request: AdmissionRequest, spec: JsonObject): Promise<void> {
     const name = stringIn(spec, "priorityClassName");
-    const { className, priority, preemption } = await (name === ""
-      ? this.#defaultStanding()
-      : this.#standingOf(request, name));
+    const { className, priority, preemption } =
+      name === "" ? ((await this.#defaultClass()) ?? NO_CLASS) : await this.#standingOf(request, name);
     if (className !== "") spec.priorityClassName = className;
     const podGroup = POD_GROUPS.get(request.resource.resource);
     if (typeof spec.priority === "number" && spec.priority !== priority) {
@@ -82,38 +94,21 @@ export class Priority implements AdmissionPlugin {
   async #standingOf(request: AdmissionRequest, name: string): Promise<Standing> {
     const found = await this.#objects.find(GROUP, CLASSES, "", name);
     if (found === undefined) throw deny(request, `no PriorityClass with name ${name} was found`);
-    const object = found.decode();
-    return { className: name, priority: numberIn(object, "value"), preemption: preemptionOf(object) };
-  }
-
-  async #defaultStanding(): Promise<Standing> {
-    const chosen = await this.#defaultClass();
-    if (chosen === undefined) return { className: "", priority: 0, preemption: DEFAULT_PREEMPTION };
-    return {
-      className: chosen.metadata.name ?? "",
-      priority: numberIn(chosen, "value"),
-      preemption: preemptionOf(chosen),
-    };
+    return readClass(found);
   }
 
   /** If a race left several defaults, the lowest wins. */
-  async #defaultClass(): Promise<KubernetesObject | undefined> {
-    const classes = await this.#objects.list(GROUP, CLASSES);
-    return classes
-      .filter((item) => isTrueIn(item, "globalDefault"))
-      .sort((a, b) => numberIn(a, "value") - numberIn(b, "value"))[0];
+  async #defaultClass(): Promise<Standing | undefined> {
+    const classes = (await this.#objects.listStored(GROUP, CLASSES)).map(readClass);
+    return classes.filter(({ isDefault }) => isDefault).sort((a, b) => a.priority - b.priority)[0];
   }
 
   async #requireOneDefault(request: AdmissionRequest, object: KubernetesObject): Promise<void> {
-    const other = (await this.#defaultClass())?.metadata.name;
+    const other = (await this.#defaultClass())?.className;
     if (other === undefined || (request.operation === "UPDATE" && other === object.metadata.name)) return;
     const why = "is already marked as default. Only one default can exist";
     throw deny(request, `PriorityClass ${other} ${why}`);
   }
-}
-
-function preemptionOf(object: KubernetesObject): string {
-  return stringIn(object, "preemptionPolicy");
 }
 
 function given(what: string, owner: string, sent: unknown, computed: unknown): string {

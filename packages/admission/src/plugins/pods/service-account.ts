@@ -14,6 +14,7 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 import { isMirrorPod, requireHarmlessMirror } from "./mirror-pod.ts";
 import { requireMountableSecrets } from "./mountable-secrets.ts";
@@ -28,6 +29,8 @@ const ENFORCE_ANNOTATION = "kubernetes.io/enforce-mountable-secrets";
 const TRIES_MAX = 10;
 const RETRY_MS = 100;
 const NAME_CHARACTERS = "bcdfghjklmnpqrstvwxz2456789";
+
+const decodedAccount = perRevision((account) => account.decodeSparsely());
 
 /** Fills in and checks the service account of new pods. */
 export class ServiceAccount implements AdmissionPlugin {
@@ -91,7 +94,7 @@ export class ServiceAccount implements AdmissionPlugin {
     for (let i = 0; i < tries; i++) {
       if (i > 0) await this.#pause(RETRY_MS + this.#random.int(RETRY_MS));
       const found = await this.#objects.find("", "serviceaccounts", request.namespace, name);
-      if (found !== undefined) return found.decode();
+      if (found !== undefined) return decodedAccount(found);
     }
     const why = `serviceaccount "${name}" not found`;
     throw deny(request, `error looking up service account ${request.namespace}/${name}: ${why}`);
