@@ -4,6 +4,7 @@ import type { GrowthSuite } from "./growth/growth-case.ts";
 import { rowText, summaryText, TABLE_HEAD } from "./growth/growth-report.ts";
 import { delaysOthers, type GrowthRow, growsTooFast, measureRow } from "./growth/growth-row.ts";
 import { SUITES } from "./growth/suites.ts";
+import { onInterrupt } from "./on-interrupt.ts";
 import { positive } from "./positive.ts";
 
 const HELP = `npm run growth -- [options]
@@ -43,7 +44,10 @@ class GrowthRun {
   /** Resolves with the exit code. */
   async run(): Promise<number> {
     const { list, only } = this.#options;
-    for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => this.#interrupt());
+    onInterrupt(() => {
+      this.#isInterrupted = true;
+      return this.#running?.close();
+    });
     if (!list) process.stdout.write(TABLE_HEAD);
     for (const [name, make] of Object.entries(SUITES)) {
       this.#running = make();
@@ -57,11 +61,6 @@ class GrowthRun {
     if (this.#rows.length + this.#failures === 0) throw new Error(`no case matches ${only}: see --list`);
     process.stdout.write(summaryText(this.#rows, this.#failures));
     return this.#failures === 0 ? 0 : 1;
-  }
-
-  #interrupt(): void {
-    this.#isInterrupted = true;
-    void Promise.resolve(this.#running?.close()).finally(() => process.exit(130));
   }
 
   async #runSuite(suiteName: string, suite: GrowthSuite): Promise<void> {

@@ -10,6 +10,7 @@ import { type BenchOptions, HELP, readBenchOptions } from "./bench-options.ts";
 import { ClientPool } from "./client/client-pool.ts";
 import type { Finding } from "./experiments/index.ts";
 import type { Measurement } from "./measure.ts";
+import { onInterrupt } from "./on-interrupt.ts";
 import { profileReport } from "./report/cpu-profile.ts";
 import { findingPlots } from "./report/finding-plots.ts";
 import { markdownOf, type RunFacts } from "./report/markdown.ts";
@@ -105,9 +106,7 @@ async function main(): Promise<void> {
     extraArgs: options.quorateArgs,
     ...(profiles && { environment: { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` } }),
   });
-  for (const signal of ["SIGINT", "SIGTERM"] as const) {
-    process.once(signal, () => void starter.stopAll().then(() => process.exit(130)));
-  }
+  onInterrupt(() => starter.stopAll());
   const pool = new ClientPool();
   const outcome = await runAll(options, starter, pool);
   pool.close();

@@ -1,5 +1,6 @@
 /** `npm run scale`: a cluster's traffic (pods, kubelets, controllers) by client-go. See docs/scaling.md. */
 import { writeFile } from "node:fs/promises";
+import { onInterrupt } from "./on-interrupt.ts";
 import { runChurn } from "./scale/churn.ts";
 import { runEnvelope } from "./scale/envelope.ts";
 import { runRows } from "./scale/rows.ts";
@@ -14,8 +15,7 @@ async function main(options: ScaleOptions): Promise<void> {
   const note = (line: string) => void process.stderr.write(`${line}\n`);
   const program = options.client ?? (await buildReferences(note, ["scale"])).scale;
   const run = new ScaleRun(options, program, note);
-  for (const signal of ["SIGINT", "SIGTERM"] as const)
-    process.once(signal, () => void run.close().finally(() => process.exit(130)));
+  onInterrupt(() => run.close());
   try {
     const { text, figures, missed } = await COMMANDS[options.command](run);
     const { command, nodes, pods } = options;

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { freePorts } from "@quorate/base/free-ports";
+import { onInterrupt } from "./on-interrupt.ts";
 import { positive } from "./positive.ts";
 import { type Phase, SizeRun, type StoreSize } from "./size/size-run.ts";
 import { SizedMember } from "./size/sized-member.ts";
@@ -42,8 +43,7 @@ async function run(size: StoreSize): Promise<void> {
     await Promise.all(members.map((member) => member.stop()));
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   };
-  for (const signal of ["SIGINT", "SIGTERM"] as const)
-    process.once(signal, () => void clean().finally(() => process.exit(130)));
+  onInterrupt(clean);
   process.stdout.write(
     `${size.keys} keys with values of ${size.valueBytes} bytes\n\n` +
       "| phase | seconds | CPU seconds | MB a member | requests | longest, ms |\n|---|---|---|---|---|---|\n",

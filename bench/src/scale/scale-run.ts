@@ -57,6 +57,7 @@ export class ScaleRun {
   readonly note: (line: string) => void;
   readonly #program: string;
   readonly #cleanups: (() => unknown)[] = [];
+  #closing = Promise.resolve();
   #profiler: ThreadProfiler | undefined;
 
   constructor(options: ScaleOptions, program: string, note: (line: string) => void) {
@@ -157,8 +158,12 @@ export class ScaleRun {
   }
 
   /** Stops everything that was started. */
-  async close(): Promise<void> {
-    while (this.#cleanups.length > 0) await this.#cleanups.pop()!();
+  close(): Promise<void> {
+    // A signal and the failure that it causes both close: neither may return while the other stops a server.
+    this.#closing = this.#closing.finally(async () => {
+      while (this.#cleanups.length > 0) await this.#cleanups.pop()!();
+    });
+    return this.#closing;
   }
 
   async #temporaryDirectory(): Promise<string> {
