@@ -80,3 +80,15 @@ test("marking in the background lowers the priority of V8's threads alone, and s
   t.regex(first!.stdout, /^true /);
   t.not(first!.stdout, second!.stdout);
 });
+
+test("V8 counts a ballast as external memory, and it is not resident", (t) => {
+  const code = `const { getHeapStatistics } = await import("node:v8");
+    tested.holdBallastOnRequest();
+    const rss = process.memoryUsage.rss();
+    tested.requestBallast(true);
+    const until = Date.now() + 10_000;
+    const isHeld = () => getHeapStatistics().external_memory >= 128 << 20;
+    while (!isHeld() && Date.now() < until) await new Promise(setImmediate);
+    console.log(isHeld(), process.memoryUsage.rss() - rss < 64 << 20);`;
+  t.deepEqual(run("heap-ballast.ts", code), { stdout: "true true\n", stderr: "" });
+});

@@ -7,6 +7,7 @@ import { MessageChannel, parentPort, workerData } from "node:worker_threads";
 import { CodedError, messageOf } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
+import { holdBallastOnRequest } from "@quorate/host/heap-ballast";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import {
   listenKvSocket,
@@ -26,6 +27,8 @@ const { settings, surface, socket, port } = workerData as ReplicaWorkerData;
 const API_GRACE_MS = 1_000;
 /** The watch cache is about to read all of the state: a shrunk heap would be collected nonstop meanwhile. */
 const LARGE_STATE_BYTES = 256 << 20;
+
+holdBallastOnRequest();
 
 function tell(message: ReplicaWorkerMessage): void {
   parentPort?.postMessage(message);
