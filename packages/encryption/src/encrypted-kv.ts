@@ -156,6 +156,10 @@ export class EncryptedKv implements Kv {
     return this.#respond(await this.#kv.barrier(options), (revision) => revision);
   }
 
+  findLatestRevision(): Revision | undefined {
+    return this.#kv.findLatestRevision?.();
+  }
+
   compact(request: CompactRequest, options?: CallOptions): Promise<ResponseHeader> {
     return this.#kv.compact(request, options);
   }

@@ -298,6 +298,11 @@ export interface Kv {
    * acknowledged by any member before the call. Calls of one event-loop turn share one round.
    */
   barrier(options?: CallOptions): Promise<Revision>;
+  /**
+   * Such a revision at once, where it is known without a round. Unlike a barrier it says nothing of what
+   * watches have delivered.
+   */
+  findLatestRevision?(): Revision | undefined;
 
   leaseGrant(request: LeaseGrantRequest, options?: CallOptions): Promise<LeaseStatus>;
   leaseRevoke(id: LeaseId, options?: CallOptions): Promise<ResponseHeader>;

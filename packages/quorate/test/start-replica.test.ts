@@ -16,6 +16,7 @@ test("a member in its worker thread writes, reads, watches, and finds all of it 
   );
   const put = await replica.kv.put({ key: bytes("k"), value: bytes("v") });
   t.deepEqual(batches, [put.header.revision]);
+  t.is(replica.kv.findLatestRevision!(), put.header.revision);
   t.is((await replica.kv.range({ key: bytes("k") })).count, 1);
   const status = await replica.status();
   t.is(status.role, "leader");

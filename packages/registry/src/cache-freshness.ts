@@ -2,6 +2,7 @@
  * Consistent reads from the watch cache. Reads of the most recent state share a barrier: all that arrive
  * while one is in flight join the next, so under load one round trip between the threads serves many reads. A
  * barrier is sent after its reads have arrived, so it covers every write acknowledged before any of them.
+ * The only member of a cluster mostly needs none: see `Kv.findLatestRevision`.
  */
 import type { Clock } from "@quorate/base";
 import { serviceUnavailable, tooLargeResourceVersion } from "@quorate/object";
@@ -52,6 +53,11 @@ export class CacheFreshness {
 
   /** Resolves when the caches hold everything acknowledged before the call; throws 503 or 504 on failure. */
   latest(): Promise<number> {
+    if (this.#feed.isCaughtUp) {
+      this.#confirmedAt = this.#clock.now();
+      this.#pendingSince = undefined;
+      return Promise.resolve(this.#feed.revision);
+    }
     this.#joining ??= this.#roundsUnderWay > 0 ? this.#roundAfterThis() : this.#roundOfThisTurn();
     return this.#joining;
   }

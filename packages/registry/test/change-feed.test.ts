@@ -38,6 +38,22 @@ test("a read that must be fresh waits for the feed after a lost connection, othe
   t.deepEqual(await fresh, ["a"]);
 });
 
+test("a consistent read needs no barrier while the cache has the revision that the store publishes", async (t) => {
+  const { configMaps, faulty, writer, clock } = await openPair(t);
+  let latest = (await writer.create(configMap("a"), context("ns"))).revision;
+  faulty.findLatestRevision = () => latest;
+  await settle();
+  const before = faulty.barriers;
+  t.deepEqual(await names(configMaps), ["a"]);
+  t.is(faulty.barriers, before);
+  faulty.cutWatches();
+  latest = (await writer.create(configMap("b"), context("ns"))).revision;
+  const fresh = names(configMaps);
+  await settle();
+  clock.advance(100);
+  t.deepEqual(await fresh, ["a", "b"]);
+});
+
 test("watchers see each change once over a lost connection", async (t) => {
   const { configMaps, faulty, writer, clock } = await openPair(t);
   const reader = new WatchReader(await configMaps.watch({ namespace: "", allowBookmarks: false }));

@@ -70,6 +70,11 @@ export interface ReplicaOptions {
   readonly fastLeaseRenewal?: boolean;
   /** As a learner, request promotion as soon as it has caught up. */
   readonly promoteWhenReady?: boolean;
+  /**
+   * Gets the revision that a barrier would give, for as long as that needs no round; undefined at other
+   * times. The last value holds at every moment, even for a reader in another thread.
+   */
+  readonly publishRevision?: (revision: number | undefined) => void;
   /** Handles admin calls on the peer port. */
   readonly control?: (request: unknown) => Promise<ControlResponse>;
   /** Logs one line. */

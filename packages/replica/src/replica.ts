@@ -335,7 +335,10 @@ export class Replica {
       const goesOn = this.#takeReadies();
       outbox.flush();
       if (!goesOn) return;
+      // Safety: a client may learn of a write before `run` returns.
+      if (applier.canRun) this.options.publishRevision?.(undefined);
       applier.run();
+      if (this.#isUpToDateAlone) this.options.publishRevision?.(this.store.revision);
       background.pump();
       if (this.options.isArbiter) this.#resignAsArbiter();
       // Applying may have unblocked Raft, especially a configuration change.
@@ -343,6 +346,17 @@ export class Replica {
       outbox.flush();
       if (goesOnStill && (applier.canRun || background.hasWork)) this.wake();
     });
+  }
+
+  /**
+   * Whether only this member acknowledges writes, and has applied those from before its start. A learner
+   * counts as another member: it may apply and acknowledge an entry first.
+   */
+  get #isUpToDateAlone(): boolean {
+    const { knownLeader, raft } = this.#parts;
+    const { voters, votersOutgoing, learners } = this.state.membership.conf;
+    const isAlone = voters.length === 1 && votersOutgoing.length === 0 && learners.length === 0;
+    return isAlone && !this.#stopped && knownLeader.leading && this.store.appliedTerm === raft.head.term;
   }
 
   /**
@@ -453,6 +467,7 @@ export class Replica {
   #end(error: Error): void {
     if (this.#stopped) return;
     this.#stopped = true;
+    this.options.publishRevision?.(undefined);
     this.#timer?.cancel();
     this.#parts.applier.stop();
     this.#parts.outbox.flush();

@@ -35,6 +35,7 @@ export type MemberOverrides = Partial<
     | "diskSpace"
     | "quotaBytes"
     | "autoCompaction"
+    | "publishRevision"
   >
 >;
 

@@ -149,6 +149,12 @@ export class ChangeFeed {
     }
   }
 
+  /** Whether `catchUp` is known to have nothing to wait for. */
+  get isCaughtUp(): boolean {
+    const latest = this.#kv.findLatestRevision?.();
+    return latest !== undefined && this.#revision >= latest && !this.#closed;
+  }
+
   /** Resolves when the caches have `revision`; false where `limitMs` pass before. */
   async reach(revision: number, limitMs: number): Promise<boolean> {
     if (this.#revision >= revision) return true;

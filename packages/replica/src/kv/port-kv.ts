@@ -52,6 +52,7 @@ import {
   readTxnResponse,
   readWatchBatch,
 } from "./kv-response-codec.ts";
+import type { SharedRevision } from "./shared-revision.ts";
 
 interface PendingCall {
   readonly read: (body: ByteReader, release?: () => void) => unknown;
@@ -82,12 +83,14 @@ export class PortKv implements Kv {
   readonly #outbox: FrameOutbox;
   readonly #calls = new PassingMap<PendingCall>();
   readonly #watches = new Map<number, WatchSink>();
+  readonly #latest: SharedRevision | undefined;
   #nextId = 1;
   #closed: CodedError<KvErrorCode> | undefined;
   #receivedBytes = 0;
   #ackedBytes = 0;
 
-  constructor(carrier: FrameCarrier, scheduler: Scheduler = turnScheduler) {
+  constructor(carrier: FrameCarrier, scheduler: Scheduler = turnScheduler, latest?: SharedRevision) {
+    this.#latest = latest;
     this.#carrier = carrier;
     this.#outbox = new FrameOutbox(carrier, scheduler);
     carrier.start(
@@ -118,6 +121,10 @@ export class PortKv implements Kv {
 
   barrier(options?: CallOptions): Promise<Revision> {
     return this.#call("barrier", undefined, readRevision, options);
+  }
+
+  findLatestRevision(): Revision | undefined {
+    return this.#closed ? undefined : this.#latest?.read();
   }
 
   leaseGrant(request: LeaseGrantRequest, options?: CallOptions): Promise<LeaseStatus> {

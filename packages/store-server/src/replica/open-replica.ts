@@ -37,6 +37,8 @@ export interface ReplicaHooks {
   readonly note: (line: string) => void;
   /** Called on every leader change; 0n if there is no known leader. */
   readonly leaderChanged?: (leader: bigint) => void;
+  /** See ReplicaOptions. */
+  readonly publishRevision?: (revision: number | undefined) => void;
   /** Reloads `peerCertificates`: resolves with the new ones if they have changed. Never rejects. */
   readonly renewPeerTls?: () => Promise<PeerTls | undefined>;
   /** Resolves once the API server uses the certificate files as they are now. */
@@ -214,6 +216,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       },
       note: hooks.note,
       leaderChanged: hooks.leaderChanged,
+      publishRevision: hooks.publishRevision,
       peersChanged: (peers) => {
         peersFile.update(peers);
         if (opened) listeners?.follow(opened.replica);

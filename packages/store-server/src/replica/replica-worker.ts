@@ -17,11 +17,13 @@ import {
   serveKvPort,
   untilPublished,
 } from "@quorate/replica";
+import { SharedRevision } from "@quorate/replica/shared-revision";
 import { openReplica } from "./open-replica.ts";
 import { handleControlRequest, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
 import type { ReplicaWorkerData, ReplicaWorkerMessage } from "./start-replica.ts";
 
-const { settings, surface, socket, port } = workerData as ReplicaWorkerData;
+const { settings, surface, socket, port, revisionMemory } = workerData as ReplicaWorkerData;
+const latest = new SharedRevision(revisionMemory);
 
 /** The shutdown grace period for in-flight etcd requests. */
 const API_GRACE_MS = 1_000;
@@ -53,6 +55,7 @@ async function openMember(): Promise<OpenReplica> {
   const open = await openReplica(own, {
     note: (line) => tell({ type: "note", line }),
     reloadCertificates,
+    publishRevision: (revision) => latest.publish(revision),
     leaderChanged: (leader) => tell({ type: "leader", leader }),
     failed: (error) => tell({ type: "failed", ...failure(error) }),
   });

@@ -8,6 +8,7 @@ import { CodedError } from "@quorate/base";
 import { processDescriptors } from "@quorate/base/file-descriptors";
 import type { Kv } from "@quorate/mvcc";
 import type { KvSocketAddress, MemberView, ReplicaStatus } from "@quorate/replica";
+import { SharedRevision } from "@quorate/replica/shared-revision";
 import type { EtcdApiSettings } from "../store/surface-settings.ts";
 import { RemoteMembership } from "./remote-membership.ts";
 import type { ReplicaRequest } from "./replica-control.ts";
@@ -21,6 +22,8 @@ export interface ReplicaWorkerData {
   readonly surface: EtcdApiSettings | undefined;
   readonly socket: KvSocketAddress | undefined;
   readonly port: MessagePort;
+  /** Of a SharedRevision. */
+  readonly revisionMemory: SharedArrayBuffer;
 }
 
 /** From the worker to its parent. */
@@ -118,7 +121,8 @@ function membershipOf(membership: RemoteMembership): ReplicaMembership {
 export async function startReplica(options: StartReplicaOptions): Promise<RunningReplica> {
   const { note, leaderChanged, reloadCertificates, surface, socket, ...settings } = options;
   const { port1, port2 } = new MessageChannel();
-  const worker = startWorker({ settings, surface, socket, port: port2 });
+  const latest = new SharedRevision();
+  const worker = startWorker({ settings, surface, socket, port: port2, revisionMemory: latest.memory });
   const identity = Promise.withResolvers<{ readonly id: bigint; readonly clusterId: bigint }>();
   const exited = Promise.withResolvers<CodedError | undefined>();
   let reason: CodedError | undefined;
@@ -151,7 +155,7 @@ export async function startReplica(options: StartReplicaOptions): Promise<Runnin
     identity.promise,
     import("@quorate/replica/kv-port"),
   ]);
-  const kv = new PortKv(new MessagePortCarrier(port1));
+  const kv = new PortKv(new MessagePortCarrier(port1), undefined, latest);
   const ask = (request: ReplicaRequest): Promise<unknown> => kv.control(request);
   return {
     id,
