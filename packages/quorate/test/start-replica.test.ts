@@ -16,7 +16,10 @@ test("a member in its worker thread writes, reads, watches, and finds all of it 
   );
   const put = await replica.kv.put({ key: bytes("k"), value: bytes("v") });
   t.deepEqual(batches, [put.header.revision]);
-  t.is(replica.kv.findLatestRevision!(), put.header.revision);
+  let latest: number | undefined;
+  // It is withdrawn while an entry is applied.
+  for (; latest === undefined; await replica.kv.barrier()) latest = replica.kv.findLatestRevision!();
+  t.is(latest, put.header.revision);
   t.is((await replica.kv.range({ key: bytes("k") })).count, 1);
   const status = await replica.status();
   t.is(status.role, "leader");
