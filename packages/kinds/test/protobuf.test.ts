@@ -1,6 +1,7 @@
 import { type JsonObject, type KubernetesObject, objectJson, RAW_EXTENSION_PATHS } from "@quorate/object";
 import {
   checkObject,
+  decodeMessage,
   decodeProtobuf,
   encodeMessage,
   encodeProtobuf,
@@ -137,6 +138,31 @@ test("unknown fields are passed over", (t) => {
 function lengthOf(length: number): Buffer {
   return length < 128 ? Buffer.from([length]) : Buffer.from([(length & 127) | 128, length >> 7]);
 }
+
+const readAs = (type: string, bytes: Iterable<number>) =>
+  decodeMessage(schema.resolve(type), Buffer.from([...bytes]), resolve);
+
+test("a list of numbers is read packed, unpacked or both", (t) => {
+  const read = readAs("io.k8s.api.core.v1.PodSecurityContext", [0x20, 1, 0x22, 3, 2, 0x96, 1, 0x20, 4]);
+  t.deepEqual(read, { supplementalGroups: [1, 2, 150, 4] });
+});
+
+test("a field with another wire type is rejected by name, in an embedded struct too", (t) => {
+  const wrong = (field: string) => ({ message: `proto: wrong wireType = 0 for field ${field}` });
+  t.throws(() => readAs("io.k8s.api.core.v1.Volume", [0x08, 1]), wrong("name"));
+  t.throws(() => readAs("io.k8s.api.core.v1.Volume", [0x12, 2, 0x08, 1]), wrong("hostPath"));
+});
+
+test("schemas nest up to a depth of 1,000", (t) => {
+  const props = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
+  const nested = (depth: number) => {
+    let object: JsonObject = {};
+    for (let i = 1; i < depth; i++) object = { not: object };
+    return encodeMessage(schema.resolve(props), object, resolve);
+  };
+  t.truthy(readAs(props, nested(1000)).not);
+  t.throws(() => readAs(props, nested(1001)), { message: "proto: message nested too deep" });
+});
 
 test("every cut of a message is rejected or read, never more", (t) => {
   const bytes = encodeProtobuf(schema, configMap, small);

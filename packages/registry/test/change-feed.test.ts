@@ -38,7 +38,7 @@ test("a read that must be fresh waits for the feed after a lost connection, othe
   t.deepEqual(await fresh, ["a"]);
 });
 
-test("a consistent read needs no barrier while the cache has the revision that the store publishes", async (t) => {
+test("a consistent read needs no barrier while the cache has the published revision", async (t) => {
   const { configMaps, faulty, writer, clock } = await openPair(t);
   let latest = (await writer.create(configMap("a"), context("ns"))).revision;
   faulty.findLatestRevision = () => latest;

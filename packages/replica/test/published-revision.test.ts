@@ -24,7 +24,7 @@ test("the only member never publishes a revision below a write that a client has
   t.is(atDelivery.length, 5);
 });
 
-test("after a crash that loses unsynced state, nothing is published until the log is applied again", async (t) => {
+test("after a crash, nothing is published until the log is applied again", async (t) => {
   const { cluster, leader, published } = await start(t, 1);
   await leader.kv.put(PUT);
   const synced = new MemoryOrderedStore();

@@ -13,7 +13,7 @@
  *   if (v0) out["name"] = v0;
  *   if (v1?.length > 0) out["ports"] = v1;
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
+import { type JsonObject, type JsonValue, objectJson } from "@quorate/object";
 import * as plan from "../decode/type-plan.ts";
 import type { ForwardReader } from "./forward-reader.ts";
 import { GeneratedFunction } from "./generated-function.ts";
@@ -64,7 +64,8 @@ export function generateFieldReader(field: ProtoField, imports: ReaderImports): 
   const source = new ReaderSource(imports, false);
   const byNumber: ProtoField[] = [];
   byNumber[field.tag >>> 3] = field;
-  const body = `let v${field.index};\n${source.loop({ entries: [field], byNumber })}\nreturn v${field.index};`;
+  const loop = source.loop({ entries: [field], byNumber });
+  const body = `let v${field.index};\n${loop}\nreturn v${field.index};`;
   return source.code.compile(`read ${field.plan.name}`, "reader, end, depth", body);
 }
 
@@ -98,7 +99,7 @@ class ReaderSource {
 
   /** Puts a field into `out`, unless the normalised object omits it. */
   assignment(field: plan.FieldPlan, proto: ProtoField | undefined): string {
-    const [value, name] = [`v${field.index}`, JSON.stringify(field.name)];
+    const [value, name] = [`v${field.index}`, objectJson(field.name)];
     const isKept = field.code === plan.LIST ? `${value}?.length > 0` : value;
     const lines = [
       `if (${field.omitsZero ? isKept : `${value} !== undefined && ${value} !== null`})`,

@@ -9,7 +9,7 @@
  *   value = object["name"];
  *   writer.string(value ?? ""); writer.unsigned(10);
  */
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, objectJson } from "@quorate/object";
 import * as plan from "../decode/type-plan.ts";
 import type { BackwardWriter } from "./backward-writer.ts";
 import { GeneratedFunction } from "./generated-function.ts";
@@ -50,11 +50,12 @@ class WriterSource {
   }
 
   #field(field: ProtoField): string {
-    const name = JSON.stringify(field.plan.name);
+    const name = objectJson(field.plan.name);
     const condition = field.isAlwaysWritten ? "" : "if (value !== undefined && value !== null)";
     const write = `value = object[${name}]; ${condition} { ${this.#fieldValue(field)} }`;
     if (!field.mayBeLazy) return write;
-    return `if (isLazy && (value = untouchedField(object, ${name}))) writer.raw(value.bytes); else { ${write} }`;
+    const copy = `if (isLazy && (value = untouchedField(object, ${name}))) writer.raw(value.bytes);`;
+    return `${copy} else { ${write} }`;
   }
 
   #fieldValue(field: ProtoField): string {
