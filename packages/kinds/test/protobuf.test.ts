@@ -153,6 +153,34 @@ test("a field with another wire type is rejected by name, in an embedded struct 
   t.throws(() => readAs("io.k8s.api.core.v1.Volume", [0x12, 2, 0x08, 1]), wrong("hostPath"));
 });
 
+test("unknown groups are passed over; field 0, overlong varints and an empty body are rejected", (t) => {
+  const read = (bytes: number[]) => readAs("io.k8s.api.core.v1.LocalObjectReference", bytes);
+  t.deepEqual(read([0x13, 0x1b, 0x08, 5, 0x1c, 0x14, 0x0a, 1, 0x61]), { name: "a" });
+  t.throws(() => read([0x13, 0x08, 5]), { message: "unexpected EOF" });
+  t.throws(() => read([0x14]), { code: "BadProtobuf" });
+  t.throws(() => read([0, 0]), { message: /illegal tag 0/ });
+  t.throws(() => read([0x10, ...Array(10).fill(0x80), 1]), { message: /overflow/ });
+  t.throws(() => decodeProtobuf(schema, Buffer.from("k8s\0"), configMap), { message: "empty body" });
+});
+
+test("a nested message that occurs twice is rejected, so that no part of it is lost", (t) => {
+  const twice = [0x0a, 3, 0x0a, 1, 0x61, 0x0a, 3, 0x1a, 1, 0x62];
+  t.throws(() => readAs("io.k8s.api.core.v1.ConfigMap", twice), {
+    message: /metadata occurs more than once/,
+  });
+});
+
+test("times of the years 0 to 9999 in UTC survive protobuf, and others are rejected", (t) => {
+  const type = schema.resolve("io.k8s.api.coordination.v1.LeaseSpec");
+  const check = (renewTime: string) => checkObject(type, { renewTime }, resolve).object;
+  for (const renewTime of ["0000-01-01T00:00:00.000000Z", "9999-12-31T23:59:59.999999Z"]) {
+    t.deepEqual(decodeMessage(type, encodeMessage(type, check(renewTime), resolve), resolve), { renewTime });
+  }
+  for (const text of ["0000-01-01T00:00:00.000000+01:00", "9999-12-31T23:59:59.000000-01:00"]) {
+    t.throws(() => check(text), { message: /year is outside 0 to 9999/ });
+  }
+});
+
 test("schemas nest up to a depth of 1,000", (t) => {
   const props = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
   const nested = (depth: number) => {

@@ -4,6 +4,7 @@
  */
 import { lookupTable } from "@quorate/base";
 import { objectJson } from "@quorate/object";
+import { parseInstant } from "./time-text.ts";
 
 interface Part {
   readonly layout: string;
@@ -55,5 +56,7 @@ export function timeErrorText(text: string, isMicro: boolean): string {
     rest = rest.slice(match[0].length);
   }
   if (rest !== "") return `parsing time ${shown}: extra text: ${objectJson(rest)}`;
-  return `parsing time ${shown}: day out of range`;
+  if (parseInstant(text) === undefined) return `parsing time ${shown}: day out of range`;
+  // Deviation: kube-apiserver stores it, and then serves JSON that no client can parse.
+  return `parsing time ${shown}: in UTC the year is outside 0 to 9999`;
 }

@@ -6,6 +6,8 @@
 const FRACTION_AND_ZONE = /^(?:[.,](\d+))?(Z|[+-]\d\d:\d\d)$/;
 const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 const SECONDS_OF_DAY = 86_400;
+const YEAR_0_SECONDS = -62_167_219_200;
+const YEAR_10000_SECONDS = 253_402_300_800;
 
 /** A point in time: whole seconds since the Unix epoch and nanoseconds in `[0, 1e9)`. */
 export interface Instant {
@@ -68,13 +70,18 @@ export function formatSeconds(seconds: number): string {
 /** `2006-01-02T15:04:05.000000Z`. */
 export function formatMicroseconds(instant: Instant): string {
   const micros = String(Math.floor(instant.nanos / 1000)).padStart(6, "0");
-  return `${formatSeconds(instant.seconds).slice(0, 19)}.${micros}Z`;
+  return `${formatSeconds(instant.seconds).slice(0, -1)}.${micros}Z`;
+}
+
+/** Whether RFC 3339 can express it in UTC; an offset can move a time out of the years 0 to 9999. */
+export function hasFourDigitYear({ seconds }: Instant): boolean {
+  return seconds >= YEAR_0_SECONDS && seconds < YEAR_10000_SECONDS;
 }
 
 /** The canonical text of a Time, undefined where `text` is none. The usual text costs no allocation. */
 export function canonicalTime(text: string): string | undefined {
   const instant = parseInstant(text);
-  if (instant === undefined) return undefined;
+  if (instant === undefined || !hasFourDigitYear(instant)) return undefined;
   return text.length === 20 && text.endsWith("Z") ? text : formatSeconds(instant.seconds);
 }
 
@@ -86,7 +93,7 @@ const SIX_DIGITS = /:\d\d\.\d{6}(?:Z|[+-]\d\d:\d\d)$/;
  */
 export function canonicalMicroTime(text: string): string | undefined {
   const instant = SIX_DIGITS.test(text) ? parseInstant(text) : undefined;
-  return instant === undefined ? undefined : formatMicroseconds(instant);
+  return instant && hasFourDigitYear(instant) ? formatMicroseconds(instant) : undefined;
 }
 
 function two(value: number): string {

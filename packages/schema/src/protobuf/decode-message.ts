@@ -76,6 +76,7 @@ const IMPORTS: ReaderImports = {
   readScalar,
   readEntry,
   skipUnknown,
+  rejectRepeated,
   deferField,
   requireDepth,
   inKeyOrder,
@@ -89,12 +90,18 @@ function requireDepth(depth: number): void {
 
 /** For a tag that no field has: throws if its number is that of one. */
 function skipUnknown(reader: ForwardReader, { byNumber }: ProtoMessage, tag: number, end: number): void {
+  if (tag >>> 3 === 0) throw badProtobuf(`proto: illegal tag 0 (wire type ${tag})`);
   const entry = byNumber[tag >>> 3];
   if (entry === undefined) reader.skip(tag & 7, end);
   else {
     const name = entry.embedded ? "" : entry.plan.name;
     throw badProtobuf(`proto: wrong wireType = ${tag & 7} for field ${name}`);
   }
+}
+
+/** Deviation: kube-apiserver merges the parts of such a message. No client sends them. */
+function rejectRepeated(name: string): never {
+  throw badProtobuf(`proto: field ${name} occurs more than once; send it as one message`);
 }
 
 /** Passes over the field whose first tag is at `start` if it is large, and makes it a lazy one. */

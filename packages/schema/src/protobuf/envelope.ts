@@ -99,6 +99,7 @@ export function unwrapProtobuf(bytes: Uint8Array): { apiVersion: string; kind: s
     const prefix = [...MAGIC].join(" ");
     throw badProtobuf(`provided data does not appear to be a protobuf message, expected prefix [${prefix}]`);
   }
+  if (bytes.length === MAGIC.length) throw badProtobuf("empty body");
   const reader = new ForwardReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), MAGIC.length);
   let apiVersion = "";
   let kind = "";

@@ -4,7 +4,7 @@
  */
 import { CodedError } from "@quorate/base";
 import { jsonInteger, tooManyObjects } from "@quorate/object";
-import { DELIMITED, FIXED32, FIXED64, VARINT } from "./proto-plan.ts";
+import { DELIMITED, FIXED32, FIXED64, GROUP_END, GROUP_START, VARINT } from "./proto-plan.ts";
 import { utf8At } from "./short-strings.ts";
 
 /** A double holds the bits of so many bytes of a varint exactly. */
@@ -153,11 +153,22 @@ export class ForwardReader {
 
   /** Passes over a value of a field that is unknown. */
   skip(wire: number, end: number): void {
-    if (wire === VARINT) while (this.#byte(end) >= 0x80);
+    if (wire === VARINT) this.integer(end);
     else if (wire === FIXED64) this.#skip(8, end);
     else if (wire === FIXED32) this.#skip(4, end);
     else if (wire === DELIMITED) this.at = this.endOfValue(end);
+    else if (wire === GROUP_START) this.#skipGroup(end);
     else throw badProtobuf(`proto: illegal wire type ${wire}`);
+  }
+
+  /** Counts nested groups instead of recursing: their depth is the sender's choice. */
+  #skipGroup(end: number): void {
+    for (let depth = 1; depth > 0; ) {
+      const wire = this.unsigned(end) & 7;
+      if (wire === GROUP_START) depth++;
+      else if (wire === GROUP_END) depth--;
+      else this.skip(wire, end);
+    }
   }
 
   #byte(end: number): number {

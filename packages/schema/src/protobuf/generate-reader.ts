@@ -37,6 +37,7 @@ export type ReaderImports = { readonly structReaderOf: (struct: ProtoPlan) => St
   | "readScalar"
   | "readEntry"
   | "skipUnknown"
+  | "rejectRepeated"
   | "deferField"
   | "requireDepth"
   | "inKeyOrder"
@@ -119,7 +120,13 @@ class ReaderSource {
         ? `if (reader.isLazy && ${value} === undefined &&
             (${value} = deferField(reader, ${this.code.constant(field)}, start, end))) continue;`
         : "";
-    if (!field.isRepeated) return whenTag(tag, `${deferral} ${value} = ${this.#value(of)};`);
+    if (!field.isRepeated) {
+      const isMessage = of.code >= plan.UNION;
+      const once = isMessage
+        ? `if (${value} !== undefined) rejectRepeated(${objectJson(field.plan.name)});`
+        : "";
+      return whenTag(tag, `${once} ${deferral} ${value} = ${this.#value(of)};`);
+    }
     const elem = of.elem!;
     if (of.code === plan.MAP) {
       const entry = `readEntry(reader, ${this.code.constant(elem)}, end, ${value} ??= {}, depth);`;

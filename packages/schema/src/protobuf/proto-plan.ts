@@ -23,6 +23,8 @@ import type { ProtoSlot, TypeTable } from "../kind.ts";
 export const VARINT = 0,
   FIXED64 = 1,
   DELIMITED = 2,
+  GROUP_START = 3,
+  GROUP_END = 4,
   FIXED32 = 5;
 
 /** How one value is encoded. */

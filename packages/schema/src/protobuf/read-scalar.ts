@@ -11,15 +11,13 @@ import {
 import { DecodeError } from "../decode/decode-error.ts";
 import { quantityText } from "../decode/quantity-text.ts";
 import { timeErrorText } from "../decode/time-error.ts";
-import { formatMicroseconds, formatSeconds, parseInstant } from "../decode/time-text.ts";
+import { formatMicroseconds, formatSeconds, hasFourDigitYear } from "../decode/time-text.ts";
 import * as plan from "../decode/type-plan.ts";
 import { FIELDS_V1, RAW_EXTENSION } from "../kind.ts";
 import { badProtobuf, type ForwardReader } from "./forward-reader.ts";
 import type { ProtoValue } from "./proto-plan.ts";
 
 const TAG_1_BYTES = 0x0a;
-/** From the year 1970 to the year 9999. */
-const USUAL_SECONDS_MAX = 253_402_300_799;
 
 /** A value that is no string, struct, list, map or union. */
 export function readScalar(reader: ForwardReader, { code, plan: of }: ProtoValue, end: number): JsonValue {
@@ -75,8 +73,7 @@ function readTime(reader: ForwardReader, end: number, isMicro: boolean): string 
   const { first: seconds, second } = readNumbers(reader, end);
   const nanos = isMicro ? second : 0;
   const text = isMicro ? formatMicroseconds({ seconds, nanos }) : formatSeconds(seconds);
-  if (seconds >= 0 && seconds <= USUAL_SECONDS_MAX && nanos >= 0 && nanos < 1e9) return text;
-  if (parseInstant(text)?.seconds === seconds && text.length === (isMicro ? 27 : 20)) return text;
+  if (hasFourDigitYear({ seconds, nanos }) && nanos >= 0 && nanos < 1e9) return text;
   throw new DecodeError(timeErrorText(text, isMicro), "");
 }
 
