@@ -9,6 +9,7 @@ export { INITIAL_EVENTS_END } from "./object-watcher.ts";
 export type { WriteObserver } from "./object-writer.ts";
 export { type ObjectStoresOptions, openObjectStores } from "./open-object-stores.ts";
 export { Pacer } from "./pacer.ts";
+export { perRevision } from "./per-revision.ts";
 export { decodeStoredValue } from "./read-foreign.ts";
 export type {
   CommitTimes,

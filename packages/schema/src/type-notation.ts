@@ -155,6 +155,6 @@ function parseSingle(text: string): ValueTable {
 }
 
 /** `io.k8s.api.core.v1.PodSpec` -> `v1.PodSpec`, as Go prints it. */
-function shortGoName(model: TypeName): string {
-  return model.split(".").slice(-2).join(".");
+export function shortGoName(model: TypeName): string {
+  return model.slice(model.lastIndexOf(".", model.lastIndexOf(".") - 1) + 1);
 }

@@ -1,8 +1,7 @@
 /** Namespace objects for selectors and expressions: decoded once per revision, and shared. */
 import { type KubernetesObject, notFound } from "@quorate/object";
-import type { ObjectLookup } from "@quorate/registry";
+import { type ObjectLookup, perRevision } from "@quorate/registry";
 import type { AdmissionRequest } from "../admission.ts";
-import { perRevision } from "../per-revision.ts";
 
 const NAMESPACES = { group: "", resource: "namespaces" };
 

@@ -5,8 +5,7 @@
 import type { Clock } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
 import { goQuote, hasField, type JsonObject, numberIn, objectIn, parseTime, stringIn } from "@quorate/object";
-import type { ObjectStores, StoredObject } from "@quorate/registry";
-import { ObjectLookup } from "@quorate/registry";
+import { ObjectLookup, type ObjectStores, perRevision } from "@quorate/registry";
 import { type ServiceAccountTokens, serviceAccountUser } from "../tokens/service-account-tokens.ts";
 import { AccountTokenMetrics } from "./account-token-metrics.ts";
 import { audiencesOf, matchingAudiences } from "./matching-audiences.ts";
@@ -33,6 +32,12 @@ interface Life {
   readonly endMs: number;
 }
 
+/** Decoding a whole pod for each request would cost more than the request. */
+const lifeOf = perRevision((object): Life => {
+  const { uid, deletionTimestamp } = object.decode().metadata;
+  return { uid, endMs: deletionTimestamp ? parseTime(deletionTimestamp) : Number.POSITIVE_INFINITY };
+});
+
 /** Recognises the tokens that `tokens` has signed; has no opinion on others. */
 export class ServiceAccountAuthenticator implements TokenAuthenticator {
   readonly #tokens: ServiceAccountTokens;
@@ -41,8 +46,6 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
   readonly #metrics = new AccountTokenMetrics();
   /** By the claims of their tokens. */
   readonly #users = new WeakMap<JsonObject, UserInfo>();
-  /** Cached per bound object: decoding a whole pod for each request would cost more than the request. */
-  readonly #lives = new WeakMap<StoredObject, Life>();
 
   constructor(tokens: ServiceAccountTokens, stores: ObjectStores, clock: Clock) {
     this.#tokens = tokens;
@@ -116,14 +119,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
 
   async #find(resource: string, namespace: string, name: string): Promise<Life | undefined> {
     const object = name === "" ? undefined : await this.#objects.find("", resource, namespace, name);
-    if (object === undefined) return undefined;
-    let life = this.#lives.get(object);
-    if (life === undefined) {
-      const { uid, deletionTimestamp } = object.decode().metadata;
-      life = { uid, endMs: deletionTimestamp ? parseTime(deletionTimestamp) : Number.POSITIVE_INFINITY };
-      this.#lives.set(object, life);
-    }
-    return life;
+    return object && lifeOf(object);
   }
 
   #isGone({ endMs }: Life): boolean {

@@ -22,6 +22,7 @@ import {
 } from "@quorate/object";
 import type { TypeTable } from "../kind.ts";
 import type { CheckedObject } from "../served-kind.ts";
+import { shortGoName } from "../type-notation.ts";
 import { canonicalBase64 } from "./base64-text.ts";
 import { DecodeError } from "./decode-error.ts";
 import { quantityText } from "./quantity-text.ts";
@@ -45,13 +46,8 @@ type Checked = JsonValue | undefined | typeof NONE;
  */
 export function checkObject(type: TypeTable, value: unknown, resolve: Resolve): CheckedObject {
   const reader = new Reader();
-  const object = reader.struct(plan.planOf(type, resolve), value, goTypeOf(type));
+  const object = reader.struct(plan.planOf(type, resolve), value, shortGoName(type.name));
   return { object, unknownFields: reader.unknown === undefined ? [] : [...reader.unknown] };
-}
-
-/** `v1.Pod` for `io.k8s.api.core.v1.Pod`. */
-function goTypeOf({ name }: TypeTable): string {
-  return name.slice(name.lastIndexOf(".", name.lastIndexOf(".") - 1) + 1);
 }
 
 class Reader {

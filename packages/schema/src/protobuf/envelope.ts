@@ -85,8 +85,7 @@ export function envelopeNames(gvk: GroupVersionKind): Uint8Array {
   writer.byte(TAG_2_BYTES);
   writer.string(apiVersionOf(gvk.group, gvk.version));
   writer.byte(TAG_1_BYTES);
-  writer.unsigned(writer.length);
-  writer.byte(TAG_1_BYTES);
+  writer.delimit(0, TAG_1_BYTES);
   writer.raw(MAGIC);
   const names = new Uint8Array(writer.finish());
   knownNames.set(gvk, names);

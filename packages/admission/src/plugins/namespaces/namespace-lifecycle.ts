@@ -4,9 +4,8 @@
  * can be emptied.
  */
 import { forbiddenAccess, notFound, stringIn } from "@quorate/object";
-import type { ObjectLookup } from "@quorate/registry";
+import { type ObjectLookup, perRevision } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 
 const IMMORTAL: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);

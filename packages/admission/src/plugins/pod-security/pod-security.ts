@@ -19,9 +19,8 @@ import {
   stringMapIn,
   textOf,
 } from "@quorate/object";
-import type { ObjectLookup } from "@quorate/registry";
+import { type ObjectLookup, perRevision } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 import { POD_TEMPLATES } from "../pods/pod-templates.ts";
 import { NamespacePods } from "./namespace-pods.ts";

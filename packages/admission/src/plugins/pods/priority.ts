@@ -1,10 +1,9 @@
 /** Priority: resolves the PriorityClass of a new pod or pod group, and allows at most one default class. */
 import type { FeatureGates } from "@quorate/base/feature-gates";
 import { isTrueIn, type JsonObject, type KubernetesObject, numberIn, stringIn } from "@quorate/object";
-import type { ObjectLookup } from "@quorate/registry";
+import { type ObjectLookup, perRevision } from "@quorate/registry";
 import type { PodSpec } from "@quorate/schema/api/core/v1";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 

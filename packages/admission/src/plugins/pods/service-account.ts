@@ -12,9 +12,8 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import type { ObjectLookup } from "@quorate/registry";
+import { type ObjectLookup, perRevision } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { perRevision } from "../../per-revision.ts";
 import { deny } from "../../rejection.ts";
 import { isMirrorPod, requireHarmlessMirror } from "./mirror-pod.ts";
 import { requireMountableSecrets } from "./mountable-secrets.ts";

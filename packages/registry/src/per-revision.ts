@@ -1,5 +1,5 @@
-/** What a plugin reads from another object, computed once for each revision of that object. */
-import type { StoredObject } from "@quorate/registry";
+/** What admission and authentication read from an object, computed once for each revision of that object. */
+import type { StoredObject } from "./stored-object.ts";
 
 /**
  * Memoizes `read`; its results are shared and must not be changed. Bound: a result lives as long as the watch
