@@ -168,6 +168,13 @@ test("a nested message that occurs twice is rejected, so that no part of it is l
   t.throws(() => readAs("io.k8s.api.core.v1.ConfigMap", twice), {
     message: /metadata occurs more than once/,
   });
+  // `items`, which is a schema or a list of them.
+  const props = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
+  const schemaOf = (id: number) => [0x0a, 3, 0x0a, 1, id];
+  t.deepEqual(readAs(props, [0xc2, 1, 5, ...schemaOf(0x61)]), { items: { id: "a" } });
+  t.throws(() => readAs(props, [0xc2, 1, 10, ...schemaOf(0x61), ...schemaOf(0x62)]), {
+    message: /schema occurs more than once/,
+  });
 });
 
 test("times of the years 0 to 9999 in UTC survive protobuf, and others are rejected", (t) => {

@@ -169,7 +169,7 @@ function readUnion(reader: ForwardReader, of: ProtoValue, end: number, depth: nu
     else {
       const object = structReaderOf(of.struct)(reader, reader.endOfValue(end), {}, depth + 1);
       if (kind === "schemaOrArray" && number === 2) list.push(object);
-      else schema = object;
+      else schema = schema === undefined ? object : rejectRepeated("schema");
     }
   }
   return schema ?? (kind === "schemaOrBool" ? isAllowed : list);
