@@ -14,6 +14,8 @@ import { hasHole } from "./level-log.ts";
 import { type LevelVersion, readManifest, versionOf } from "./level-manifest.ts";
 import { findTableDamage } from "./level-table.ts";
 
+const TABLES_AT_ONCE = 3;
+
 /** The files that make up a store. */
 export interface LevelFiles {
   readonly manifest: string;
@@ -56,7 +58,12 @@ export async function checkLevelFiles(folder: string): Promise<LevelFiles> {
   const logs = version.logNumber > 0 ? [nameOf(version.logNumber, "log")] : [];
   const missing = [...tables, ...logs].find((name) => !names.has(name));
   if (missing) throw fileDamaged(path, `it has lost its end, or ${join(folder, missing)} was deleted`);
-  await checkTables(folder, version, () => true);
+  // One iterator for all, so that each table is checked once, and some are read while another is checked.
+  const pending = version.tables.entries();
+  const checks = Array.from({ length: TABLES_AT_ONCE }, () =>
+    checkTables(folder, version, () => true, pending),
+  );
+  for (const check of await Promise.allSettled(checks)) if (check.status === "rejected") throw check.reason;
   return { manifest, tables };
 }
 
@@ -67,17 +74,21 @@ export async function checkOpenTables(folder: string): Promise<void> {
   await checkTables(folder, versionOf(await readManifest(folder)), (error) => errnoOf(error) !== "ENOENT");
 }
 
-/** Bound: one table is in memory, and is checked in one turn: some 20 milliseconds. */
+/**
+ * Checks the tables that `pending` has left. Bound: one table is in memory, and is checked in one turn: some
+ * 20 milliseconds.
+ */
 async function checkTables(
   folder: string,
   { tables }: LevelVersion,
   counts: (error: unknown) => boolean,
+  pending: Iterable<[number, number]> = tables,
 ): Promise<void> {
   let largest = 0;
   for (const size of tables.values()) largest = Math.max(largest, size);
   const memory = new ArrayBuffer(largest + 1);
   try {
-    for (const [number, size] of tables) {
+    for (const [number, size] of pending) {
       const path = join(folder, nameOf(number, "ldb"));
       const table = await readInto(path, Buffer.from(memory, 0, size + 1)).catch((error: unknown) => {
         if (counts(error)) throw unreadable(error, path);

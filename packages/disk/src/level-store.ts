@@ -9,12 +9,13 @@
  * versions of a key for such a reader can end one table between them; a later one that takes the first table
  * alone drops or moves the newer version, the deletion, and the older one becomes visible again. While
  * nothing is written, an iterator pins the newest state, which is what a compaction without readers goes by
- * too. So a page is read as a write is made: alone, from opening the iterator to closing it. See
+ * too. So a page is read as a write is made, alone, and its iterator is closed before the next write. See
  * docs/adr/0024.
  *
  * Bound: memory is the write buffer (twice, while one is being written out), the block cache and the indexes
  * of open tables; the overlay is bounded by the applier, which waits for the promises.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { CodedError, hasCode } from "@quorate/base";
 import type { OpenBatch, OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
 import { type ChainedBatch, Level } from "level";
@@ -23,7 +24,7 @@ import { folderBytes } from "./folder-bytes.ts";
 import { checkOpenTables } from "./level-check.ts";
 import { type Compactable, compactInSlices } from "./level-compact.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
-import { readPage } from "./level-page.ts";
+import { PageIterator } from "./level-page.ts";
 import { keyText, StoreWalk } from "./store-walk.ts";
 import { appendChecksum, verifyChecksum } from "./value-checksum.ts";
 
@@ -45,6 +46,9 @@ export interface LevelStoreOptions {
 
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
 const SYNC_KEY = Buffer.from([0xff]);
+/** LevelDB's default. A value of this size is nearly all of its block, so caching that serves no neighbour. */
+const BLOCK_BYTES = 4096;
+const UNCACHED = { fillCache: false, keyEncoding: "buffer", valueEncoding: "buffer" } as const;
 /** Bound: what a close waits for while space is reclaimed, a second or two of work. */
 const RECLAIMED_BYTES_MAX = 64 << 20;
 
@@ -123,6 +127,10 @@ export class LevelStore implements OrderedStore {
   /** Iterations in progress, which show the state at their start. Weak, since some are abandoned. */
   readonly #walks = new Set<WeakRef<StoreWalk>>();
   readonly #reads: WaitingRead[] = [];
+  /** The iterator of the walk that read last, while nothing has been written since. */
+  #open: { readonly walk: StoreWalk; readonly iterator: PageIterator } | undefined;
+  /** Values of a size come in runs, so the last one decides whether the next read fills the block cache. */
+  #wasLarge = false;
   #running = false;
   #failed: Error | undefined;
   #closed = false;
@@ -162,7 +170,10 @@ export class LevelStore implements OrderedStore {
       if (pending) return pending.type === "put" ? pending.value : undefined;
     }
     try {
-      const sealed = this.#database.getSync(asBuffer(key));
+      const sealed = this.#wasLarge
+        ? this.#database.getSync(asBuffer(key), UNCACHED)
+        : this.#database.getSync(asBuffer(key));
+      this.#wasLarge = sealed !== undefined && sealed.length >= BLOCK_BYTES;
       return sealed && this.#unseal(key, sealed);
     } catch (error) {
       throw this.#errorOf(error, "reading the state in");
@@ -274,7 +285,14 @@ export class LevelStore implements OrderedStore {
   ): AsyncGenerator<readonly Pair[]> {
     const [start, end] = [range.start, range.end].map((key) => key && asBuffer(key));
     const read = (after: Buffer | undefined) =>
-      this.#alone(() => readPage(this.#database, { start, end, after }, size));
+      this.#alone(async () => {
+        if (this.#open?.walk !== walk) await this.#closeIterator();
+        const open = () => new PageIterator(this.#database, { start, end, after }, once === true);
+        this.#open ??= { walk, iterator: open() };
+        const page = await this.#open.iterator.next(size);
+        if (once || page.length === 0) await this.#closeIterator();
+        return page;
+      });
     let ahead: ReturnType<typeof read> | undefined;
     try {
       for (;;) {
@@ -282,6 +300,8 @@ export class LevelStore implements OrderedStore {
         // A pass over a whole state reads the next page while this one is checked and used.
         ahead = transient && !once && part.length > 0 ? read(part.at(-1)![0]) : undefined;
         ahead?.catch(() => {});
+        // Lets that read begin before this thread is busy.
+        if (ahead) await nextTurn();
         const shown = walk.pass(part.map(([key, sealed]): Pair => [key, this.#unseal(key, sealed)]));
         for (let at = 0; at < shown.length; at += size) yield shown.slice(at, at + size);
         // Measured: left to the garbage collector, the values of a large state are some 50 MB of holes
@@ -294,6 +314,12 @@ export class LevelStore implements OrderedStore {
     } finally {
       walk.isOver = true;
     }
+  }
+
+  async #closeIterator(): Promise<void> {
+    const open = this.#open;
+    this.#open = undefined;
+    await open?.iterator.close();
   }
 
   /** Runs `read` between two writes. */
@@ -333,6 +359,7 @@ export class LevelStore implements OrderedStore {
     this.#underWay = this.#staged;
     this.#staged = new Map();
     try {
+      if (this.#open) await this.#closeIterator();
       const batch = fill(opened ?? this.#database.batch(), this.#underWay.values());
       if (sync && batch.length === 0) batch.del(SYNC_KEY);
       await batch.write({ sync });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { Level } from "level";
-import { readPage } from "../src/level-page.ts";
+import { PageIterator } from "../src/level-page.ts";
 
 const ALL = { start: undefined, end: undefined, after: undefined };
 
@@ -15,7 +15,9 @@ test("500 MB of pages that were read hold no memory", async (t) => {
   for (let key = 0; key < 12; key++) await database.put(Buffer.of(key), Buffer.alloc(100_000, 1));
   const before = process.memoryUsage.rss();
   for (let time = 0; time < 500; time++) {
-    const page = await readPage(database, ALL, 10);
+    const iterator = new PageIterator(database, ALL, true);
+    const page = await iterator.next(10);
+    await iterator.close();
     t.is(page.length, 10);
     for (const [, value] of page) (value.buffer as ArrayBuffer).transfer(0);
   }

@@ -17,9 +17,10 @@ import { markInBackground } from "./mark-in-background.ts";
 
 /** The V8 that they were measured on; others may not know them. */
 const V8_MAJOR = "13.";
+/** Little survives a request, and while caches load the cores are busy: helper threads only cost time. */
+const SERIAL_SCAVENGE = "--no-parallel-scavenge";
 const FLAGS = [
-  // Little survives a request: waking helper threads takes longer than the scavenge itself.
-  "--no-parallel-scavenge",
+  SERIAL_SCAVENGE,
   // The request path is long and has no hot spot: optimizing it pays only after many thousands of requests.
   "--invocation-count-for-turbofan=40000",
   "--max-maglev-inlined-bytecode-size-cumulative=200",
@@ -43,7 +44,7 @@ export function tuneEngineForLoading(): void {
     const isWanted = heap.buffers >= LARGE.buffers && canCountBuffers(heap);
     // All that loads survives, which would make V8 grow the young generation to its limit.
     const flags = `--${isWanted ? "" : "no-"}${COUNTS_BUFFERS} --semi-space-growth-factor=1`;
-    if (isWanted !== isSet) setFlagsFromString(flags);
+    if (isWanted !== isSet) setFlagsFromString(`${flags} ${SERIAL_SCAVENGE}`);
     isSet = isWanted;
   });
   observer.observe({ entryTypes: ["gc"] });

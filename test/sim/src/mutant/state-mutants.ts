@@ -9,10 +9,10 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/disk/src/level-page.ts",
-        find: "    await iterator.close();\n",
+        find: "    await this.#iterator.close();\n",
         replace:
           "    const held = (globalThis.heldReaders ??= []);\n" +
-          "    held.push(iterator);\n" +
+          "    held.push(this.#iterator);\n" +
           "    if (held.length > 5) await held.shift().close();\n",
       },
     ],
