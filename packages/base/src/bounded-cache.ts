@@ -1,8 +1,10 @@
+import { QueueMap } from "./queue-map.ts";
+
 /**
  * A `Map` of bounded size that evicts its oldest entry. An entry's age counts from its last `set` or `touch`:
  * read with `get` for first-in-first-out eviction, with `touch` for an LRU cache.
  */
-export class BoundedCache<Key, Value> extends Map<Key, Value> {
+export class BoundedCache<Key, Value> extends QueueMap<Key, Value> {
   readonly #sizeMax: number;
   readonly #onEvict: ((value: Value) => void) | undefined;
 
@@ -17,8 +19,7 @@ export class BoundedCache<Key, Value> extends Map<Key, Value> {
     this.delete(key);
     super.set(key, value);
     if (this.size > this.#sizeMax) {
-      const [oldest, evicted] = this.entries().next().value!;
-      this.delete(oldest);
+      const [, evicted] = this.shift()!;
       this.#onEvict?.(evicted);
     }
     return this;

@@ -15,6 +15,7 @@ export { parseBool } from "./parse-bool.ts";
 export { parseJsonInt64 } from "./parse-json-int64.ts";
 export { PassingMap } from "./passing-map.ts";
 export { ProtoWriter } from "./proto-writer.ts";
+export { QueueMap } from "./queue-map.ts";
 export { type Random, seededRandom, systemRandom } from "./random.ts";
 export { safeInteger } from "./safe-integer.ts";
 export { StepScheduler } from "./step-scheduler.ts";

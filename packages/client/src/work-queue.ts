@@ -6,7 +6,7 @@
  *   add(a) add(b) add(a)   ->  run(a) run(b)
  *   run(a) ... add(a) ...  ->  run(a) again once the first has ended
  */
-import { type Clock, messageOf, type Timer } from "@quorate/base";
+import { type Clock, messageOf, QueueMap, type Timer } from "@quorate/base";
 
 /** Receives the events of one queue, as client-go's MetricsProvider does. */
 export interface WorkQueueMetrics {
@@ -65,7 +65,7 @@ export function keysAtWork(clock: Clock): readonly string[] {
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
   /** With the time at which each key was added, as in `#again`. */
-  readonly #waiting = new Map<string, number>();
+  readonly #waiting = new QueueMap<string, number>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #startedAt = new Map<string, number>();
   readonly #again = new Map<string, number>();
@@ -136,11 +136,10 @@ export class WorkQueue {
   }
 
   #fill(): void {
-    for (const [key, addedAt] of this.#waiting) {
-      if (this.#running.size >= this.#options.concurrency || this.#startsLeft === 0) return;
+    while (this.#waiting.size > 0 && this.#running.size < this.#options.concurrency && this.#startsLeft > 0) {
       this.#startsLeft--;
       this.#countTurn();
-      this.#waiting.delete(key);
+      const [key, addedAt] = this.#waiting.shift()!;
       this.#running.set(key, this.#work(key, addedAt));
     }
   }

@@ -11,7 +11,7 @@ const owner = (uid: string, blockOwnerDeletion = false) => ({
 
 test("dependents are found by each of their owners, and blockers are those that say so", (t) => {
   const graph = new OwnerGraph();
-  const base = { resourceKey: "/configmaps", isDeletingDependents: false };
+  const base = { resourceKey: "/configmaps", isTerminating: false, isDeletingDependents: false };
   graph.set({ ...base, key: "a", owners: [owner("x"), owner("y", true)] });
   graph.set({ ...base, key: "b", owners: [owner("x", true)] });
   const keys = (found: readonly { key: string }[]) => found.map(({ key }) => key);
@@ -28,8 +28,20 @@ test("dependents are found by each of their owners, and blockers are those that 
 
 test("a resource that is no longer served takes its objects along", (t) => {
   const graph = new OwnerGraph();
-  graph.set({ key: "a", resourceKey: "one", owners: [owner("x")], isDeletingDependents: false });
-  graph.set({ key: "b", resourceKey: "two", owners: [owner("x")], isDeletingDependents: false });
+  graph.set({
+    key: "a",
+    resourceKey: "one",
+    owners: [owner("x")],
+    isTerminating: false,
+    isDeletingDependents: false,
+  });
+  graph.set({
+    key: "b",
+    resourceKey: "two",
+    owners: [owner("x")],
+    isTerminating: false,
+    isDeletingDependents: false,
+  });
   graph.removeResource("one");
   t.deepEqual(
     graph.dependentsOf("x").map(({ key }) => key),

@@ -63,7 +63,7 @@ export class GarbageCollector implements Controller {
 
   async #sync(key: string): Promise<undefined> {
     const name = parseGraphKey(key);
-    if (await this.#isSettled(name)) return undefined;
+    if (await this.#isSettled(key, name.namespace)) return undefined;
     // Safety: before the graph has synced, an owner could appear to have no dependents.
     await this.#watch?.untilCaughtUp();
     const item = await this.#read(name);
@@ -81,12 +81,11 @@ export class GarbageCollector implements Controller {
     return undefined;
   }
 
-  /** Reads the watch cache. A change that it lacks arrives as an event and is handled then. */
-  async #isSettled({ group, resource, namespace, name }: ObjectName): Promise<boolean> {
-    const store = this.#context.stores.store(group, resource);
-    const object = await findObject(store, namespace, name, true);
-    if (!object || object.metadataValue("deletionTimestamp")) return false;
-    return this.#lookup.areSolidInCache(namespace, object.metadataValue("ownerReferences") ?? []);
+  /** Reads the graph and the watch cache. A change that they lack arrives as an event and is handled then. */
+  async #isSettled(key: string, namespace: string): Promise<boolean> {
+    const dependent = this.#graph.find(key);
+    if (!dependent || dependent.isTerminating) return false;
+    return this.#lookup.areSolidInCache(namespace, dependent.owners);
   }
 
   async #read(name: ObjectName): Promise<Item | undefined> {

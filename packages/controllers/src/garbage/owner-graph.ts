@@ -12,6 +12,7 @@ export interface Dependent {
   readonly key: string;
   readonly resourceKey: string;
   readonly owners: readonly OwnerReference[];
+  readonly isTerminating: boolean;
   /** It is itself in foreground deletion. */
   readonly isDeletingDependents: boolean;
 }

@@ -3,7 +3,7 @@
  * objects with owner references, objects with a foreground or orphan finalizer, and dependents of deleted
  * owners.
  */
-import { jsonEqual } from "@quorate/object";
+import { jsonEqual, type OwnerReference } from "@quorate/object";
 import { ObjectInformer, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
@@ -31,6 +31,8 @@ export class OwnerWatch {
   /** Owners in foreground deletion: key by uid. */
   readonly #waiting = new Map<string, string>();
   #generation = -1;
+  /** Dependents of one owner come in runs, and share the list. */
+  #lastOwners: readonly OwnerReference[] = [];
 
   constructor(options: OwnerWatchOptions) {
     this.#options = options;
@@ -108,7 +110,8 @@ export class OwnerWatch {
     const finalizers = (isTerminating && object.metadataValue("finalizers")) || [];
     const isDeletingDependents = finalizers.includes(FOREGROUND);
     if (ownerReferences.length > 0) {
-      graph.set({ key, resourceKey, owners: ownerReferences, isDeletingDependents });
+      if (!jsonEqual(this.#lastOwners, ownerReferences)) this.#lastOwners = ownerReferences;
+      graph.set({ key, resourceKey, owners: this.#lastOwners, isTerminating, isDeletingDependents });
     } else {
       graph.remove(key);
     }
