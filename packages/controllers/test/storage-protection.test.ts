@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { keysAtWork } from "@quorate/client/work-queue";
 import test from "ava";
 import { claimProtection } from "../src/protection/storage-protection.ts";
 import { serverContext } from "../src/write-as-server.ts";
@@ -34,4 +36,48 @@ test("a claim stays while a scheduled pod uses it, and goes with the pod", async
   await plane.store("", "pods").delete("default", "user", { gracePeriodSeconds: 0 }, context);
   await plane.until(["", "persistentvolumeclaims", "default", "used"], (claim) => claim === undefined);
   t.pass();
+});
+
+test("the deletion of a pod rechecks only its own claims, also an ephemeral one", async (t) => {
+  const plane = await controlPlane(t);
+  const pods = plane.store("", "pods");
+  const claims = plane.store("", "persistentvolumeclaims");
+  const context = serverContext(plane.clock, "default");
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const names = ["a", "b", "c", "d"];
+  for (const name of names) {
+    await plane.create("", "persistentvolumeclaims", {
+      kind: "PersistentVolumeClaim",
+      apiVersion: "v1",
+      metadata: { name: `${name}-data`, namespace: "default", finalizers: ["kubernetes.io/pvc-protection"] },
+      spec,
+    });
+    await plane.create("", "pods", {
+      kind: "Pod",
+      apiVersion: "v1",
+      metadata: { name, namespace: "default" },
+      spec: {
+        nodeName: "node",
+        containers: [{ name: "main", image: "main" }],
+        volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec } } }],
+      },
+    });
+    await claims.delete("default", `${name}-data`, {}, context);
+  }
+  let checks = 0;
+  const list = pods.list.bind(pods);
+  pods.list = (options) => list(options).finally(() => checks++);
+  const protection = claimProtection(plane);
+  protection.start();
+  t.teardown(() => protection.stop());
+  const untilIdle = async () => {
+    while (checks < names.length || keysAtWork(plane.clock).length > 0) await nextTurn();
+  };
+  await untilIdle();
+  const before = checks;
+  await pods.delete("default", "a", { gracePeriodSeconds: 0 }, context);
+  await plane.until(["", "persistentvolumeclaims", "default", "a-data"], (claim) => claim === undefined);
+  await untilIdle();
+  t.is(checks - before, 1);
+  t.is((await claims.list({ namespace: "default" })).items.length, 3);
 });

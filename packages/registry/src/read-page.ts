@@ -10,7 +10,7 @@ import type { ListResult } from "./resource-store.ts";
 import type { Selection } from "./selection.ts";
 
 /** Bound: objects that a selector checks in one turn of the event loop. */
-const SLICE_OBJECTS = 4_096;
+const SLICE_OBJECTS = 1_024;
 /**
  * Bound: objects that are converted, perhaps by a webhook, before it is known whether the page needs them.
  */

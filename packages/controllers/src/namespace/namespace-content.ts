@@ -4,8 +4,8 @@
  * retried later.
  */
 import { messageOf } from "@quorate/base";
-import { type KubernetesObject, numberIn, parseTime, stringIn } from "@quorate/object";
-import type { ResourceStore, StoredObject } from "@quorate/registry";
+import { type ObjectMeta, parseTime } from "@quorate/object";
+import { type ResourceStore, type StoredObject, timeSliced } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import type { RemoteResource, RemoteServers } from "../remote-servers.ts";
@@ -21,6 +21,9 @@ export interface ContentPass {
 
 /** The requeue delay while finalizers remain, in seconds. */
 const FINALIZER_ESTIMATE_S = 15;
+
+/** Of one object. */
+type Finalizers = ObjectMeta["finalizers"];
 
 interface Tally {
   readonly remaining: { group: string; resource: string; count: number }[];
@@ -39,12 +42,12 @@ async function listAll(store: ResourceStore, namespace: string): Promise<readonl
 }
 
 /** The longest grace period of pods that run, while it has not passed since the namespace's deletion. */
-function graceSeconds(pods: readonly StoredObject[], deletedAtMs: number, nowMs: number): number {
+async function graceSeconds(pods: readonly StoredObject[], deletedAtMs: number, nowMs: number) {
   let longest = 0;
-  for (const pod of pods) {
-    const { spec, status } = pod.decode();
-    if (["Succeeded", "Failed"].includes(stringIn(status, "phase"))) continue;
-    longest = Math.max(longest, numberIn(spec, "terminationGracePeriodSeconds"));
+  for await (const pod of timeSliced(pods)) {
+    const phase = pod.valueAt("status.phase");
+    if (phase === "Succeeded" || phase === "Failed") continue;
+    longest = Math.max(longest, Number(pod.valueAt("spec.terminationGracePeriodSeconds") ?? 0));
   }
   return nowMs - deletedAtMs >= longest * 1000 ? 0 : longest;
 }
@@ -59,17 +62,19 @@ async function emptyResource(
   const store = stores.store(resource.group, resource.resource);
   const found = await listAll(store, namespace);
   if (found.length === 0) return;
-  const estimate = isPods(resource) ? graceSeconds(found, deletedAtMs, clock.wallMs()) : 0;
+  const estimate = isPods(resource) ? await graceSeconds(found, deletedAtMs, clock.wallMs()) : 0;
   const context = serverContext(clock, namespace);
   await store.deleteCollection({ namespace }, { propagationPolicy: "Background" }, context);
-  const left = await listAll(store, namespace);
-  const objects = left.map((object) => object.decode());
-  countLeft(objects, { ...resource, namespace }, estimate, tally);
+  const left: Finalizers[] = [];
+  for await (const object of timeSliced(await listAll(store, namespace))) {
+    left.push(object.metadataValue("finalizers"));
+  }
+  countLeft(left, { ...resource, namespace }, estimate, tally);
 }
 
 /** `estimate`: the seconds left of their grace periods. */
 function countLeft(
-  left: readonly KubernetesObject[],
+  left: readonly Finalizers[],
   { group, version, resource, namespace }: RemoteResource & { readonly namespace: string },
   estimate: number,
   tally: Tally,
@@ -77,8 +82,8 @@ function countLeft(
   if (left.length === 0) return;
   tally.remaining.push({ group, resource, count: left.length });
   let isHeld = false;
-  for (const { metadata } of left) {
-    for (const finalizer of metadata.finalizers ?? []) {
+  for (const finalizers of left) {
+    for (const finalizer of finalizers ?? []) {
       isHeld = true;
       tally.finalizers.set(finalizer, (tally.finalizers.get(finalizer) ?? 0) + 1);
     }
@@ -98,7 +103,8 @@ async function emptyRemote(remote: RemoteServers, namespace: string, tally: Tall
   await Promise.all(
     known.map(async (resource) => {
       try {
-        countLeft(await remote.empty(resource, namespace), { ...resource, namespace }, 0, tally);
+        const left = (await remote.empty(resource, namespace)).map(({ metadata }) => metadata.finalizers);
+        countLeft(left, { ...resource, namespace }, 0, tally);
       } catch (error) {
         tally.errors.push(messageOf(error));
       }

@@ -5,7 +5,7 @@
 
 import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
-import { ObjectInformer, type ResourceStore } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
@@ -19,6 +19,8 @@ export interface InUseProtectionOptions {
   readonly isInUse: (context: ControllerContext, object: KubernetesObject) => Promise<boolean>;
   /** Core resources whose deletion may end a use. */
   readonly users: readonly string[];
+  /** The `namespace/name` of each object that a user holds. Absent: its deletion may release any. */
+  readonly keysUsedBy?: (user: StoredObject) => readonly string[];
 }
 
 const CONCURRENCY = 5;
@@ -63,11 +65,16 @@ export class InUseProtection implements Controller {
     const requeue = () => {
       for (const key of this.#held) queue.add(key);
     };
+    const { keysUsedBy = () => this.#held } = this.#options;
+    const gone = (user: StoredObject) => {
+      if (this.#held.size === 0) return;
+      for (const key of keysUsedBy(user)) if (this.#held.has(key)) queue.add(key);
+    };
     const users = this.#options.users.map(
       (resource) =>
         new ObjectInformer(
           { store: stores.store("", resource), clock, log },
-          { seen: () => {}, gone: requeue, restarted: requeue },
+          { seen: () => {}, gone, restarted: requeue },
         ),
     );
     this.#followers = [own, ...users];

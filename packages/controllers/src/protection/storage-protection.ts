@@ -1,25 +1,30 @@
 /** Storage object in use protection for PVCs, PVs and VolumeAttributesClasses. */
-import { fieldOf, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
+import { stringIn } from "@quorate/object";
+import { perRevision, type StoredObject, timeSliced } from "@quorate/registry";
+import type { Volume } from "@quorate/schema/api/core/v1";
 import type { ControllerContext } from "../controller.ts";
 import { InUseProtection } from "./in-use-protection.ts";
 
-async function listOf(
+/** Whether any object of a core resource passes the test. */
+async function hasAny(
   { stores }: ControllerContext,
   resource: string,
   namespace: string,
-): Promise<readonly KubernetesObject[]> {
+  test: (object: StoredObject) => boolean,
+): Promise<boolean> {
   const { items } = await stores.store("", resource).list({ namespace });
-  return items.map((item) => item.decode());
+  for await (const item of timeSliced(items)) if (test(item)) return true;
+  return false;
 }
 
-/** Unscheduled pods do not count as users. */
-function usesClaim(pod: KubernetesObject, claim: string): boolean {
-  if (stringIn(pod.spec, "nodeName") === "") return false;
-  return objectsIn(pod.spec, "volumes").some((volume) => {
-    if (stringIn(objectIn(volume, "persistentVolumeClaim"), "claimName") === claim) return true;
-    return fieldOf(volume, "ephemeral") !== undefined && `${pod.metadata.name}-${volume["name"]}` === claim;
-  });
-}
+/** The names of a pod's claims. Unscheduled pods do not count as users. */
+const claimsOf = perRevision((pod): readonly string[] => {
+  if (!pod.valueAt("spec.nodeName")) return [];
+  return ((pod.valueAt("spec.volumes") ?? []) as Volume[]).flatMap(
+    ({ name, ephemeral, persistentVolumeClaim }) =>
+      ephemeral ? `${pod.name}-${name}` : (persistentVolumeClaim?.claimName ?? []),
+  );
+});
 
 /** persistentvolumeclaim-protection-controller */
 export function claimProtection(context: ControllerContext): InUseProtection {
@@ -29,10 +34,9 @@ export function claimProtection(context: ControllerContext): InUseProtection {
     resource: "persistentvolumeclaims",
     finalizer: "kubernetes.io/pvc-protection",
     users: ["pods"],
-    isInUse: async (from, { metadata }) => {
-      const pods = await listOf(from, "pods", metadata.namespace!);
-      return pods.some((pod) => usesClaim(pod, metadata.name!));
-    },
+    keysUsedBy: (pod) => claimsOf(pod).map((claim) => `${pod.namespace}/${claim}`),
+    isInUse: (from, { metadata }) =>
+      hasAny(from, "pods", metadata.namespace!, (pod) => claimsOf(pod).includes(metadata.name!)),
   });
 }
 
@@ -57,14 +61,12 @@ export function attributesClassProtection(context: ControllerContext): InUseProt
     finalizer: "kubernetes.io/vac-protection",
     users: ["persistentvolumeclaims", "persistentvolumes"],
     isInUse: async (from, { metadata }) => {
-      const [claims, volumes] = await Promise.all([
-        listOf(from, "persistentvolumeclaims", ""),
-        listOf(from, "persistentvolumes", ""),
-      ]);
-      return [...claims, ...volumes].some(
-        ({ spec, status }) =>
-          stringIn(spec, "volumeAttributesClassName") === metadata.name ||
-          stringIn(status, "currentVolumeAttributesClassName") === metadata.name,
+      const uses = (user: StoredObject) =>
+        user.valueAt("spec.volumeAttributesClassName") === metadata.name ||
+        user.valueAt("status.currentVolumeAttributesClassName") === metadata.name;
+      return (
+        (await hasAny(from, "persistentvolumeclaims", "", uses)) ||
+        hasAny(from, "persistentvolumes", "", uses)
       );
     },
   });

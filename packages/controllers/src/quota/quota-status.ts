@@ -5,15 +5,16 @@
  * Safety: admission charges an object before it is stored, so a count may miss it. As in
  * kube-controller-manager, usage is therefore lowered only when something was released, or at a resync.
  */
-import { addExtendedResources, isInScope, usageOf } from "@quorate/admission";
+import { addExtendedResources } from "@quorate/admission";
 import { WorkQueue } from "@quorate/client/work-queue";
 import { addAll, type Resources, resourcesOf } from "@quorate/kinds";
 import { hasField, jsonEqual, type KubernetesObject, objectJson, stringMapIn } from "@quorate/object";
-import { ObjectInformer, ObjectLookup, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, ObjectLookup, type StoredObject, timeSliced } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { countedResources, qualifiedName } from "./counted-resources.ts";
+import { type UsageMeter, usageMeter } from "./usage-meter.ts";
 
 /** As --resource-quota-sync-period. It releases the charges of writes that failed after admission. */
 const RESYNC_MS = 300_000;
@@ -22,16 +23,14 @@ const RECHECK_MS = 10_000;
 /** Admission has already charged new objects, so they are counted in batches. */
 const NEW_OBJECTS_MS = 1_000;
 const CONCURRENCY = 5;
-/** The resources whose usage depends on more than the number of objects. */
-const MEASURED = new Set(["pods", "services", "persistentvolumeclaims", "resourceclaims.resource.k8s.io"]);
 
 interface TrackedQuota {
   /** The uid and the spec. */
   readonly identity: string;
   /** When usage may next be lowered, by `clock.now()`. */
   lowersAtMs: number;
-  /** By counted resource, then by object name: the usage that was last seen. */
-  counted: Map<string, Map<string, string>>;
+  /** By counted resource. */
+  counted: Map<string, UsageMeter>;
 }
 
 /** See the file's comment. */
@@ -110,8 +109,8 @@ export class QuotaStatus implements Controller {
     informer = new ObjectInformer(
       { store: stores.store(resource.group, resource.resource), clock, log, skipsUnreadable: true },
       {
-        seen: (object) => this.#changed(resource, object, false),
-        gone: (object) => this.#changed(resource, object, true),
+        seen: (object, previous) => this.#changed(resource, object, previous),
+        gone: (object) => this.#changed(resource, undefined, object),
       },
     );
     this.#informers.set(qualifiedName(resource), informer);
@@ -119,20 +118,18 @@ export class QuotaStatus implements Controller {
     return informer;
   }
 
-  #changed(resource: ResourceTable, object: StoredObject, isGone: boolean): void {
-    for (const [name, quota] of this.#quotas.get(object.namespace) ?? []) {
-      const usages = quota.counted.get(qualifiedName(resource));
-      if (usages === undefined) continue;
-      const key = `${object.namespace}/${name}`;
-      const before = usages.get(object.name);
-      const isMeasured = !isGone && MEASURED.has(qualifiedName(resource));
-      const usage = isMeasured ? fingerprint(object.decode(), resource) : "";
-      if (isGone) usages.delete(object.name);
-      else usages.set(object.name, usage);
-      if (isGone || (before !== undefined && before !== usage)) {
+  /** `object` is undefined after a deletion, and `previous` for an object that is new to the informer. */
+  #changed(resource: ResourceTable, object: StoredObject | undefined, previous?: StoredObject): void {
+    const { namespace } = (object ?? previous)!;
+    for (const [name, quota] of this.#quotas.get(namespace) ?? []) {
+      const measure = quota.counted.get(qualifiedName(resource));
+      if (measure === undefined) continue;
+      const key = `${namespace}/${name}`;
+      if (previous === undefined) this.#queue?.addAfter(`${key}/batch`, NEW_OBJECTS_MS);
+      else if (object === undefined || measure(object).text !== measure(previous).text) {
         quota.lowersAtMs = 0;
         this.#queue?.add(key);
-      } else if (before === undefined) this.#queue?.addAfter(`${key}/batch`, NEW_OBJECTS_MS);
+      }
     }
   }
 
@@ -180,35 +177,26 @@ export class QuotaStatus implements Controller {
   ): Promise<Resources> {
     const { stores } = this.#context;
     const { namespace = "" } = quota.metadata;
-    const names = [...resources].map(qualifiedName);
-    tracked.counted = new Map(names.map((one) => [one, tracked.counted.get(one) ?? new Map()]));
+    const meterOf = (one: ResourceTable) => tracked.counted.get(qualifiedName(one)) ?? usageMeter(quota, one);
+    tracked.counted = new Map([...resources].map((one) => [qualifiedName(one), meterOf(one)]));
     const total: Resources = new Map();
     for (const resource of resources) {
-      const name = qualifiedName(resource);
       // The watch begins before the list, so that no deletion falls between them.
       await this.#watch(resource).untilCaughtUp();
       const { items } = await stores.store(resource.group, resource.resource).list({ namespace });
-      const usages = tracked.counted.get(name)!;
-      for (const item of items) {
-        const object = MEASURED.has(name) ? item.decode() : ({ metadata: {} } as KubernetesObject);
-        if (!usages.has(item.name))
-          usages.set(item.name, MEASURED.has(name) ? fingerprint(object, resource) : "");
-        if (!isInScope(quota, object, name === "pods")) continue;
-        const usage = usageOf(object, resource);
-        if (resource.group === "resource.k8s.io") {
-          await addExtendedResources(usage, { object, namespace }, new ObjectLookup(stores));
+      const measure = tracked.counted.get(qualifiedName(resource))!;
+      const isClaims = qualifiedName(resource) === "resourceclaims.resource.k8s.io";
+      for await (const item of timeSliced(items)) {
+        let usage = measure(item).resources;
+        if (isClaims && usage.size > 0) {
+          usage = new Map(usage);
+          await addExtendedResources(usage, { object: item.decode(), namespace }, new ObjectLookup(stores));
         }
         addAll(total, usage);
       }
     }
     return total;
   }
-}
-
-/** Changes whenever the object's usage, or the scope that it is in, may have. */
-function fingerprint(object: KubernetesObject, resource: ResourceTable): string {
-  const { activeDeadlineSeconds, volumeAttributesClassName } = object.spec ?? {};
-  return [...usageOf(object, resource), activeDeadlineSeconds, volumeAttributesClassName].join();
 }
 
 function usedOf(

@@ -12,7 +12,7 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore, type StoredObject, timeSliced } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { type RootCa, RootCaOwnership } from "../root-ca-ownership.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
@@ -91,7 +91,7 @@ export class SecretTokens implements Controller {
     const fieldSelector = parseFieldSelector(`type=${TYPE}`);
     try {
       const { items } = await this.#secrets.list({ namespace, resourceVersion: "0", fieldSelector });
-      for (const secret of items) {
+      for await (const secret of timeSliced(items)) {
         if (accountOf(secret.decode()).name === name) queue.add(`${namespace}/${secret.name}`);
       }
     } catch (error) {
@@ -179,7 +179,7 @@ export class SecretTokens implements Controller {
     const { items } = await this.#accounts.list({ namespace, resourceVersion: "0" });
     const names = (account: KubernetesObject): boolean =>
       secretsOf(account).some((one) => stringIn(one, "name") === secretName);
-    for (const item of items) {
+    for await (const item of timeSliced(items)) {
       if (!names(item.decode())) continue;
       await changeObject(this.#accounts, this.#context.clock, {
         namespace,

@@ -2,7 +2,7 @@
 
 import type { FeatureGates } from "@quorate/base/feature-gates";
 import { badRequest, invalid, LabelSelector, textOf } from "@quorate/object";
-import type { ObjectLookup } from "@quorate/registry";
+import { type ObjectLookup, timeSliced } from "@quorate/registry";
 import type { Node, NodeSelectorRequirement, NodeSelectorTerm } from "@quorate/schema/api/core/v1";
 import type { ResourceSliceSpec } from "@quorate/schema/api/resource/v1";
 import type { AdmissionRequest } from "../../admission.ts";
@@ -39,13 +39,22 @@ export async function requireNodeSupport(
       if (node === undefined) throw deny(request, `node "${nodeName}" not found for device "${device.name}"`);
     } else {
       const terms = nodeSelector?.nodeSelectorTerms?.map(matcherOf);
-      unsupported ??= ((await objects.list("", "nodes")) as Node[]).filter(lacksFeature);
+      unsupported ??= await nodesThat(lacksFeature, objects);
       node = unsupported.find((one) => terms?.some((matches) => matches(one)) ?? true);
     }
     if (node !== undefined && lacksFeature(node)) {
       throw deny(request, `node "${node.metadata.name}" does not support ${feature} feature`);
     }
   }
+}
+
+async function nodesThat(test: (node: Node) => boolean, objects: ObjectLookup): Promise<Node[]> {
+  const nodes: Node[] = [];
+  for await (const stored of timeSliced(await objects.listStored("", "nodes"))) {
+    const node = stored.decodeSparsely() as Node;
+    if (test(node)) nodes.push(node);
+  }
+  return nodes;
 }
 
 /** An empty term matches no node. */

@@ -3,7 +3,7 @@
  * Pods of one controller are alike, so one of each is checked first.
  */
 import { isTrueIn, type KubernetesObject, objectIn, stringIn, stringMapIn } from "@quorate/object";
-import type { StoredObject } from "@quorate/registry";
+import { type StoredObject, timeSliced } from "@quorate/registry";
 import { PodUnderCheck } from "./pod-under-check.ts";
 import { type LevelVersion, levelText } from "./security-policy.ts";
 import { violationsOf } from "./security-standards.ts";
@@ -12,8 +12,6 @@ import { violationsOf } from "./security-standards.ts";
 const PODS_MAX = 3000;
 /** Bound: how long the client waits for it. */
 const TIME_MAX_MS = 1000;
-/** Yields to the event loop after this many pods. */
-const SLICE = 50;
 
 /** Checks the pods of one namespace. */
 export class NamespacePods {
@@ -40,12 +38,10 @@ export class NamespacePods {
     const endsAt = this.#now() + TIME_MAX_MS;
     const further: StoredObject[] = [];
     let total = pods.length;
-    let decoded = 0;
     for (const list of [pods, further]) {
-      for (const stored of list) {
+      for await (const stored of timeSliced(list)) {
         if (this.#checked >= PODS_MAX || this.#now() >= endsAt) break;
-        if (++decoded % SLICE === 0) await new Promise((resolve) => setImmediate(resolve));
-        const pod = stored.decode();
+        const pod = stored.decodeSparsely();
         if (this.#exemptClasses.includes(stringIn(pod.spec, "runtimeClassName"))) total--;
         else if (list === pods && this.#isRepeated(pod)) further.push(stored);
         else this.#check(pod);

@@ -1,0 +1,112 @@
+import type { JsonObject, KubernetesObject } from "@quorate/object";
+import type { StoredObject } from "@quorate/registry";
+import test, { type ExecutionContext } from "ava";
+import { QuotaStatus } from "../src/quota/quota-status.ts";
+import { usageMeter } from "../src/quota/usage-meter.ts";
+import { changeObject, serverContext } from "../src/write-as-server.ts";
+import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
+
+const NAMESPACE = "default";
+
+function quotaOf(name: string, spec: JsonObject): KubernetesObject {
+  return { kind: "ResourceQuota", apiVersion: "v1", metadata: { name, namespace: NAMESPACE }, spec };
+}
+
+function createPod(plane: ControlPlane, name: string, cpu: string): Promise<StoredObject> {
+  return plane.create("", "pods", {
+    kind: "Pod",
+    apiVersion: "v1",
+    metadata: { name, namespace: NAMESPACE },
+    spec: { containers: [{ name: "main", image: "main", resources: { requests: { cpu } } }] },
+  });
+}
+
+async function startedPlane(t: ExecutionContext) {
+  const plane = await controlPlane(t);
+  const controller = new QuotaStatus(plane);
+  controller.start();
+  t.teardown(() => controller.stop());
+  const untilUsed = async (name: string, used: JsonObject) => {
+    const matches = (quota?: KubernetesObject) =>
+      Object.entries(used).every(([key, value]) => (quota?.status?.used as JsonObject)?.[key] === value);
+    const quota = await plane.until(["", "resourcequotas", NAMESPACE, name], matches);
+    t.deepEqual(quota?.status?.used, used);
+  };
+  const changePod = (name: string, part: "spec" | "status", fields: JsonObject) =>
+    changeObject(plane.store("", "pods"), plane.clock, {
+      ...{ namespace: NAMESPACE, name, manager: "test" },
+      ...(part === "status" && { subresource: part }),
+      change: (pod) => {
+        pod[part] = { ...pod[part], ...fields };
+        return true;
+      },
+    });
+  return { plane, untilUsed, changePod };
+}
+
+test("usage follows pods that are created, finish and are deleted", async (t) => {
+  const { plane, untilUsed, changePod } = await startedPlane(t);
+  await Promise.all(["a", "b"].map((name) => createPod(plane, name, "1")));
+  const hard = { cpu: "10", pods: "10", "count/pods": "10" };
+  await plane.create("", "resourcequotas", quotaOf("all", { hard }));
+  await untilUsed("all", { cpu: "2", pods: "2", "count/pods": "2" });
+  await createPod(plane, "c", "500m");
+  await untilUsed("all", { cpu: "2500m", pods: "3", "count/pods": "3" });
+  await changePod("a", "status", { phase: "Succeeded" });
+  await untilUsed("all", { cpu: "1500m", pods: "2", "count/pods": "3" });
+  await plane.store("", "pods").delete(NAMESPACE, "b", {}, serverContext(plane.clock, NAMESPACE));
+  await untilUsed("all", { cpu: "500m", pods: "1", "count/pods": "2" });
+});
+
+test("a pod that changes its scope moves between quotas", async (t) => {
+  const { plane, untilUsed, changePod } = await startedPlane(t);
+  await createPod(plane, "a", "1");
+  for (const scope of ["Terminating", "NotTerminating"]) {
+    const quota = quotaOf(scope.toLowerCase(), { hard: { pods: "10" }, scopes: [scope] });
+    await plane.create("", "resourcequotas", quota);
+  }
+  await untilUsed("notterminating", { pods: "1" });
+  await untilUsed("terminating", { pods: "0" });
+  await changePod("a", "spec", { activeDeadlineSeconds: 60 });
+  await untilUsed("notterminating", { pods: "0" });
+  await untilUsed("terminating", { pods: "1" });
+});
+
+test("a quota with a VolumeAttributesClass scope counts the claims of that class", async (t) => {
+  const { plane, untilUsed } = await startedPlane(t);
+  for (const name of ["gold", "silver"]) {
+    await plane.create("", "persistentvolumeclaims", {
+      kind: "PersistentVolumeClaim",
+      apiVersion: "v1",
+      metadata: { name, namespace: NAMESPACE },
+      spec: {
+        accessModes: ["ReadWriteOnce"],
+        resources: { requests: { storage: "1Gi" } },
+        volumeAttributesClassName: name,
+      },
+    });
+  }
+  const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["gold"] }];
+  const spec = { hard: { "requests.storage": "9Gi" }, scopeSelector: { matchExpressions } };
+  await plane.create("", "resourcequotas", quotaOf("gold", spec));
+  await untilUsed("gold", { "requests.storage": "1Gi" });
+});
+
+test("a revision is decoded once however often it is counted, and equal usages are shared", async (t) => {
+  const plane = await controlPlane(t);
+  let decodes = 0;
+  const pods = (await Promise.all(["a", "b"].map((name) => createPod(plane, name, "1")))).map((pod) => {
+    const decodeSparsely = () => {
+      decodes++;
+      return pod.decodeSparsely();
+    };
+    return { decodeSparsely } as StoredObject;
+  });
+  const measure = usageMeter(quotaOf("all", {}), plane.store("", "pods").resource);
+  const usages = new Set([...pods, ...pods].map(measure));
+  t.is(decodes, 2);
+  t.deepEqual(
+    [...usages].map(({ resources }) => String(resources.get("requests.cpu"))),
+    ["1"],
+  );
+});
