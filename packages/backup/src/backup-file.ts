@@ -30,16 +30,23 @@ export interface BackupSummary {
   readonly bytes: number;
 }
 
+/** Bound: a member's log on the same disk waits for the whole of a sync, and so do its writes. */
+const UNSYNCED_BYTES_MAX = 32 << 20;
+
 /** Writes a backup to a temporary file and renames it; resolves with its size once that is durable. */
 export async function writeBackupFile(path: string, bytes: AsyncIterable<Uint8Array>): Promise<number> {
   const part = `${path}.part`;
   let written = 0;
+  let synced = 0;
   try {
     const file = await open(part, "w", 0o600);
     try {
       for await (const chunk of bytes) {
         await writeAll(file, chunk);
         written += chunk.length;
+        if (written - synced < UNSYNCED_BYTES_MAX) continue;
+        await file.datasync();
+        synced = written;
       }
       await file.sync();
     } finally {
