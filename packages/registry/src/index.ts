@@ -27,5 +27,5 @@ export type {
 } from "./resource-store.ts";
 export type { ObjectKv, StoreOverride } from "./store-backend.ts";
 export type { ByteSource, StoredObject } from "./stored-object.ts";
-export { timeSliced } from "./time-slice.ts";
+export { afterTimeSlice, timeSliced } from "./time-slice.ts";
 export type { ConversionRequest, ConvertObjects } from "./versions/object-converter.ts";

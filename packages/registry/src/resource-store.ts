@@ -86,6 +86,8 @@ export interface ObjectWatch {
   requestBookmark(): void;
   /** The revision up to which everything has been delivered, as a bookmark would report it. */
   readonly revision: number;
+  /** The next events are initial ones or come from the store's history: there may be very many. */
+  readonly isReplaying?: boolean;
   close(): void;
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
-import type { ByteSource, ObjectWatch, WatchEvent } from "@quorate/registry";
+import { afterTimeSlice, type ByteSource, type ObjectWatch, type WatchEvent } from "@quorate/registry";
 import { bulkLane } from "../response/bulk-lane.ts";
 import { ChunkWriter } from "../response/chunk-writer.ts";
 import { joinFrames } from "./join-frames.ts";
@@ -39,7 +39,7 @@ export class WatchWriter implements TrackedWatch {
   readonly #observer: WatchObserver;
   #isOver = false;
   #isCaughtUp = false;
-  #isInLane = false;
+  #isPaused = false;
   #initialEventsSent: (() => void) | undefined;
 
   constructor(watch: ObjectWatch, sink: ResponseSink, encode: FrameEncoder, observer: WatchObserver) {
@@ -81,7 +81,7 @@ export class WatchWriter implements TrackedWatch {
 
   #sendReady(): void {
     // A stalled client: the drain of its sink comes back here.
-    if (this.#isOver || this.#isInLane || this.#sink.writableNeedDrain) return;
+    if (this.#isOver || this.#isPaused || this.#sink.writableNeedDrain) return;
     const events: WatchEvent[] = [];
     while (!this.#isOver) {
       const count = this.#watch.next(events, BATCH_EVENTS_MAX);
@@ -92,10 +92,7 @@ export class WatchWriter implements TrackedWatch {
         events.length = 0;
         if (isLast) this.end();
       }
-      if (count === BATCH_EVENTS_MAX && !this.#isCaughtUp && bulkLane.isHeldBack) {
-        void this.#waitInLane();
-        return;
-      }
+      if (count === BATCH_EVENTS_MAX && this.#pauses()) return;
       if (!goesOn) return;
       // Fewer than requested: there are no more now, or the watch calls back in a moment.
       if (count < BATCH_EVENTS_MAX) {
@@ -107,12 +104,20 @@ export class WatchWriter implements TrackedWatch {
     }
   }
 
-  /** Initial events are a list: they too give way to connections that wait to be accepted. */
-  async #waitInLane(): Promise<void> {
-    this.#isInLane = true;
-    await bulkLane.next(JOINED_BYTES_MAX);
-    this.#isInLane = false;
-    this.#pump();
+  /**
+   * Initial and past events are like a list: they too give way to other requests, and to connections that
+   * wait to be accepted. Live events never wait, or writes could outrun them. True if sending goes on later.
+   */
+  #pauses(): boolean {
+    let pause: Promise<void> | undefined;
+    if (bulkLane.isHeldBack && !this.#isCaughtUp) pause = bulkLane.next(JOINED_BYTES_MAX);
+    else if (this.#watch.isReplaying) pause = afterTimeSlice();
+    this.#isPaused = pause !== undefined;
+    void pause?.then(() => {
+      this.#isPaused = false;
+      this.#pump();
+    });
+    return this.#isPaused;
   }
 
   /** False where the client is to catch up first. */

@@ -81,6 +81,10 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return this.#revision;
   }
 
+  get isReplaying(): boolean {
+    return this.#initial !== undefined || this.#pastAt < this.#past.length;
+  }
+
   next(into: WatchEvent[], max: number): number {
     if (this.#isOver) return 0;
     const before = into.length;

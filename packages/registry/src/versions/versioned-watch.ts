@@ -28,6 +28,10 @@ export class VersionedWatch implements ObjectWatch {
     this.#versions = versions;
   }
 
+  get isReplaying(): boolean {
+    return this.#watch.isReplaying === true;
+  }
+
   get revision(): number {
     return this.#watch.revision;
   }

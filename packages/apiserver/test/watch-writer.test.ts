@@ -1,0 +1,49 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ResponseSink } from "@quorate/http2";
+import type { ObjectWatch, WatchEvent } from "@quorate/registry";
+import test from "ava";
+import { type FrameEncoder, WatchWriter } from "../src/verbs/watch-writer.ts";
+
+const EVENTS = 400;
+
+/** A client that reads at once, and events that take 0.1 ms to encode. Returns the revisions it got. */
+function startWriter(isReplaying: boolean): number[] {
+  let taken = 0;
+  const watch: ObjectWatch = {
+    isReplaying,
+    revision: 0,
+    next: (into, max) => {
+      const count = Math.min(max, EVENTS - taken);
+      for (let at = 0; at < count; at++) into.push({ type: "ADDED", revision: taken++ } as WatchEvent);
+      return count;
+    },
+    onReady: () => {},
+    requestBookmark: () => {},
+    close: () => {},
+  };
+  const sent: number[] = [];
+  const encode: FrameEncoder = ({ revision }, parts) => {
+    for (const until = performance.now() + 0.1; performance.now() < until; );
+    sent.push(revision);
+    parts.push(Buffer.of(0));
+  };
+  const sink = { write: () => true, on: () => {} } as unknown as ResponseSink;
+  const ignore = () => {};
+  const observer = { sent: ignore, caughtUp: ignore, closed: ignore, failed: ignore };
+  new WatchWriter(watch, sink, encode, observer).start();
+  return sent;
+}
+
+test.serial("a backlog of live events is sent at once, so that writes can't outrun a watcher", (t) => {
+  t.is(startWriter(false).length, EVENTS);
+});
+
+test.serial("initial and past events give way to other requests, and all arrive in order", async (t) => {
+  const sent = startWriter(true);
+  t.true(sent.length < EVENTS);
+  while (sent.length < EVENTS) await nextTurn();
+  t.deepEqual(
+    sent,
+    Array.from({ length: EVENTS }, (_, at) => at),
+  );
+});
