@@ -10,6 +10,8 @@ import (
 	core "k8s.io/api/core/v1"
 	rbac "k8s.io/api/rbac/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 )
 
 const (
@@ -49,6 +51,7 @@ type cluster struct {
 	kubelets                     []*kubelet
 	slots                        []slot
 	specs                        []core.PodSpec
+	owners                       [][]meta.OwnerReference
 	podEvents                    tally
 	// The watchers of pods.
 	watchers []*watcher
@@ -71,6 +74,7 @@ func newCluster(s settings) *cluster {
 	for app := range (s.Pods + podsPerApp - 1) / podsPerApp {
 		c.specs = append(c.specs, podSpec(appName(app), appMounts(app)))
 	}
+	c.owners = make([][]meta.OwnerReference, len(c.specs))
 	return c
 }
 
@@ -100,6 +104,22 @@ func (c *cluster) createMounts(namespace string, names []string) {
 	}
 }
 
+// Creates the apps' ReplicaSets, or takes over those that exist.
+func (c *cluster) ensureOwners() {
+	parallel(len(c.specs), c.Clients, func(app int) {
+		if !c.Owners || c.owners[app] != nil {
+			return
+		}
+		path, name := "/apis/apps/v1/namespaces/"+appNamespace(app)+"/replicasets", appName(app)
+		c.admin.create(path, replicaSetBody(name, c.specs[app]), http.StatusConflict)
+		uid := types.UID(field(metadataOf(c.admin.get(path+"/"+name)), uidField))
+		c.owners[app] = []meta.OwnerReference{{
+			APIVersion: "apps/v1", Kind: "ReplicaSet", Name: name, UID: uid,
+			Controller: ptr.To(true), BlockOwnerDeletion: ptr.To(true),
+		}}
+	})
+}
+
 // Creates everything but the apps' pods.
 func (c *cluster) register() {
 	c.admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
@@ -113,6 +133,7 @@ func (c *cluster) register() {
 		c.createNamespace(appNamespace(app))
 	}
 	parallel(len(c.specs), c.Clients, func(app int) { c.createMounts(appNamespace(app), appMounts(app)) })
+	c.ensureOwners()
 	for node := 0; node < c.Nodes; node += nodesPerPool {
 		c.createMounts(agentNamespace, poolMounts(node))
 	}
@@ -120,7 +141,7 @@ func (c *cluster) register() {
 		k, agent := c.kubelets[node], fmt.Sprint("agent-", node)
 		k.uid = string(field(metadataOf(k.create("/api/v1/nodes", nodeBody(k.name, node))), uidField))
 		k.leaseVersion = string(field(metadataOf(k.create(leases, leaseBody(k))), versionField))
-		c.admin.create(in(agentNamespace)+"pods", podBody(agent, "agent", k.name, podSpec("agent", poolMounts(node))))
+		c.admin.create(in(agentNamespace)+"pods", podBody(agent, "agent", k.name, podSpec("agent", poolMounts(node)), nil))
 		k.patch(in(agentNamespace)+"pods/"+agent+"/status", runningPatch(c.Pods+node, node))
 	})
 }
@@ -151,6 +172,7 @@ func (c *cluster) repair() {
 
 // Starts all watches, and takes over the nodes, leases and pods that exist.
 func (c *cluster) connect() {
+	c.ensureOwners()
 	c.podEvents = tally{}
 	c.watchers = make([]*watcher, allPodsWatchers+c.Nodes)
 	parallel(allPodsWatchers, 1, func(i int) {

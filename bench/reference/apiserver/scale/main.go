@@ -23,6 +23,8 @@ type settings struct {
 	Nodes, Pods, Clients int
 	// Watches end after 5 to 10 minutes and are resumed, as an informer's are.
 	WatchTimeouts bool
+	// Each app's pods belong to a ReplicaSet, which a garbage collector has to track.
+	Owners bool
 }
 
 type order struct {

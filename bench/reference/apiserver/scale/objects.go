@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	apps "k8s.io/api/apps/v1"
 	coordination "k8s.io/api/coordination/v1"
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -74,12 +75,21 @@ func mountBody(name string) (resource string, body []byte) {
 	return "configmaps", encode("v1", "ConfigMap", &core.ConfigMap{ObjectMeta: named, Data: map[string]string{"config": text}})
 }
 
-func podBody(name, app, node string, spec core.PodSpec) []byte {
+func podBody(name, app, node string, spec core.PodSpec, owners []meta.OwnerReference) []byte {
 	spec.NodeName = node
 	return encode("v1", "Pod", &core.Pod{Spec: spec, ObjectMeta: meta.ObjectMeta{
-		Name:        name,
-		Labels:      map[string]string{"app": app, "tier": "backend", "pod-template-hash": "7d9f8b6c5d"},
-		Annotations: map[string]string{"prometheus.io/scrape": "true", "prometheus.io/port": "8080"},
+		Name:            name,
+		OwnerReferences: owners,
+		Labels:          map[string]string{"app": app, "tier": "backend", "pod-template-hash": "7d9f8b6c5d"},
+		Annotations:     map[string]string{"prometheus.io/scrape": "true", "prometheus.io/port": "8080"},
+	}})
+}
+
+func replicaSetBody(app string, spec core.PodSpec) []byte {
+	labels := map[string]string{"app": app}
+	return encode("apps/v1", "ReplicaSet", &apps.ReplicaSet{ObjectMeta: meta.ObjectMeta{Name: app}, Spec: apps.ReplicaSetSpec{
+		Replicas: ptr.To[int32](podsPerApp), Selector: &meta.LabelSelector{MatchLabels: labels},
+		Template: core.PodTemplateSpec{ObjectMeta: meta.ObjectMeta{Labels: labels}, Spec: spec},
 	}})
 }
 

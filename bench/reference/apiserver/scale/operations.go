@@ -39,7 +39,7 @@ func (c *cluster) expect(pod int, forAll, forKubelet string) {
 
 func (c *cluster) postPod(pod int, node string) {
 	app := pod / podsPerApp
-	c.controller.create(in(appNamespace(app))+"pods", podBody(c.podName(pod), appName(app), node, c.specs[app]))
+	c.controller.create(in(appNamespace(app))+"pods", podBody(c.podName(pod), appName(app), node, c.specs[app], c.owners[app]))
 }
 
 func (c *cluster) createPod(pod int) {
