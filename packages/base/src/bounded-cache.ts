@@ -1,3 +1,4 @@
+/** Caches with a size limit. */
 import { QueueMap } from "./queue-map.ts";
 
 /**

@@ -1,3 +1,5 @@
+/** The order of work queues and of evictions from caches. */
+
 /** Bound: an iterator retains every table that the map has replaced since its last step. */
 const SETS_PER_ITERATOR = 1_024;
 
