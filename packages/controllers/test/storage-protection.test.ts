@@ -3,7 +3,7 @@ import { keysAtWork } from "@quorate/client/work-queue";
 import test from "ava";
 import { claimProtection } from "../src/protection/storage-protection.ts";
 import { serverContext } from "../src/write-as-server.ts";
-import { controlPlane } from "./support/control-plane.ts";
+import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
 
 test("a claim stays while a scheduled pod uses it, and goes with the pod", async (t) => {
   const plane = await controlPlane(t);
@@ -38,32 +38,59 @@ test("a claim stays while a scheduled pod uses it, and goes with the pod", async
   t.pass();
 });
 
-test("the deletion of a pod rechecks only its own claims, also an ephemeral one", async (t) => {
+/** A scheduled pod with an ephemeral volume, and a terminating claim of that volume's name. */
+async function createWithClaim(plane: ControlPlane, name: string, isOwned = true): Promise<void> {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const pod = await plane.create("", "pods", {
+    kind: "Pod",
+    apiVersion: "v1",
+    metadata: { name, namespace: "default" },
+    spec: {
+      nodeName: "node",
+      containers: [{ name: "main", image: "main" }],
+      volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec } } }],
+    },
+  });
+  const owner = { apiVersion: "v1", kind: "Pod", name, uid: pod.metadataValue("uid")!, controller: true };
+  await plane.create("", "persistentvolumeclaims", {
+    kind: "PersistentVolumeClaim",
+    apiVersion: "v1",
+    metadata: {
+      name: `${name}-data`,
+      namespace: "default",
+      finalizers: ["kubernetes.io/pvc-protection"],
+      ownerReferences: isOwned ? [owner] : [],
+    },
+    spec,
+  });
+  const context = serverContext(plane.clock, "default");
+  await plane.store("", "persistentvolumeclaims").delete("default", `${name}-data`, {}, context);
+}
+
+test("an ephemeral volume holds only its pod's own claim, until the pod has shut down", async (t) => {
+  const plane = await controlPlane(t);
+  const protection = claimProtection(plane);
+  protection.start();
+  t.teardown(() => protection.stop());
+  await createWithClaim(plane, "owner");
+  await createWithClaim(plane, "other", false);
+  await plane.until(["", "persistentvolumeclaims", "default", "other-data"], (claim) => claim === undefined);
+  t.truthy(await plane.find("", "persistentvolumeclaims", "default", "owner-data"));
+  const options = { gracePeriodSeconds: 0, propagationPolicy: "Foreground" } as const;
+  await plane.store("", "pods").delete("default", "owner", options, serverContext(plane.clock, "default"));
+  await plane.until(["", "persistentvolumeclaims", "default", "owner-data"], (claim) => claim === undefined);
+  t.deepEqual((await plane.find("", "pods", "default", "owner"))?.metadata.finalizers, [
+    "foregroundDeletion",
+  ]);
+});
+
+test("the deletion of a pod rechecks only its own claims", async (t) => {
   const plane = await controlPlane(t);
   const pods = plane.store("", "pods");
   const claims = plane.store("", "persistentvolumeclaims");
   const context = serverContext(plane.clock, "default");
-  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const names = ["a", "b", "c", "d"];
-  for (const name of names) {
-    await plane.create("", "persistentvolumeclaims", {
-      kind: "PersistentVolumeClaim",
-      apiVersion: "v1",
-      metadata: { name: `${name}-data`, namespace: "default", finalizers: ["kubernetes.io/pvc-protection"] },
-      spec,
-    });
-    await plane.create("", "pods", {
-      kind: "Pod",
-      apiVersion: "v1",
-      metadata: { name, namespace: "default" },
-      spec: {
-        nodeName: "node",
-        containers: [{ name: "main", image: "main" }],
-        volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec } } }],
-      },
-    });
-    await claims.delete("default", `${name}-data`, {}, context);
-  }
+  for (const name of names) await createWithClaim(plane, name);
   let checks = 0;
   const list = pods.list.bind(pods);
   pods.list = (options) => list(options).finally(() => checks++);
@@ -78,6 +105,7 @@ test("the deletion of a pod rechecks only its own claims, also an ephemeral one"
   await pods.delete("default", "a", { gracePeriodSeconds: 0 }, context);
   await plane.until(["", "persistentvolumeclaims", "default", "a-data"], (claim) => claim === undefined);
   await untilIdle();
-  t.is(checks - before, 1);
+  // Once or twice: the pod is marked for deletion before it is removed.
+  t.true(checks - before <= 2, `${checks - before} checks`);
   t.is((await claims.list({ namespace: "default" })).items.length, 3);
 });

@@ -70,11 +70,14 @@ export class InUseProtection implements Controller {
       if (this.#held.size === 0) return;
       for (const key of keysUsedBy(user)) if (this.#held.has(key)) queue.add(key);
     };
+    const seen = (user: StoredObject) => {
+      if (this.#held.size > 0 && user.metadataValue("deletionTimestamp")) gone(user);
+    };
     const users = this.#options.users.map(
       (resource) =>
         new ObjectInformer(
           { store: stores.store("", resource), clock, log },
-          { seen: () => {}, gone, restarted: requeue },
+          { seen, gone, restarted: requeue },
         ),
     );
     this.#followers = [own, ...users];

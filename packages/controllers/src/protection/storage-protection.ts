@@ -1,5 +1,5 @@
 /** Storage object in use protection for PVCs, PVs and VolumeAttributesClasses. */
-import { stringIn } from "@quorate/object";
+import { type ObjectMeta, stringIn } from "@quorate/object";
 import { perRevision, type StoredObject, timeSliced } from "@quorate/registry";
 import type { Volume } from "@quorate/schema/api/core/v1";
 import type { ControllerContext } from "../controller.ts";
@@ -17,14 +17,31 @@ async function hasAny(
   return false;
 }
 
-/** The names of a pod's claims. Unscheduled pods do not count as users. */
-const claimsOf = perRevision((pod): readonly string[] => {
+interface NamedClaim {
+  readonly name: string;
+  readonly isEphemeral: boolean;
+}
+
+/** The claims that a pod's volumes name. Unscheduled pods do not count as users. */
+const claimsOf = perRevision((pod): readonly NamedClaim[] => {
   if (!pod.valueAt("spec.nodeName")) return [];
-  return ((pod.valueAt("spec.volumes") ?? []) as Volume[]).flatMap(
-    ({ name, ephemeral, persistentVolumeClaim }) =>
-      ephemeral ? `${pod.name}-${name}` : (persistentVolumeClaim?.claimName ?? []),
-  );
+  return ((pod.valueAt("spec.volumes") ?? []) as Volume[]).flatMap((volume) => {
+    const isEphemeral = volume.ephemeral !== undefined;
+    const name = isEphemeral ? `${pod.name}-${volume.name}` : volume.persistentVolumeClaim?.claimName;
+    return name === undefined ? [] : { name, isEphemeral };
+  });
 });
+
+function usesClaim(pod: StoredObject, claim: ObjectMeta): boolean {
+  return claimsOf(pod).some(({ name, isEphemeral }) => {
+    if (name !== claim.name) return false;
+    if (!isEphemeral) return true;
+    // Safety: a pod that has shut down and is deleted in the foreground waits for its claim.
+    if (pod.metadataValue("deletionGracePeriodSeconds") === 0) return false;
+    const owner = claim.ownerReferences?.find(({ controller }) => controller === true);
+    return owner?.uid === pod.metadataValue("uid");
+  });
+}
 
 /** persistentvolumeclaim-protection-controller */
 export function claimProtection(context: ControllerContext): InUseProtection {
@@ -34,9 +51,9 @@ export function claimProtection(context: ControllerContext): InUseProtection {
     resource: "persistentvolumeclaims",
     finalizer: "kubernetes.io/pvc-protection",
     users: ["pods"],
-    keysUsedBy: (pod) => claimsOf(pod).map((claim) => `${pod.namespace}/${claim}`),
+    keysUsedBy: (pod) => claimsOf(pod).map(({ name }) => `${pod.namespace}/${name}`),
     isInUse: (from, { metadata }) =>
-      hasAny(from, "pods", metadata.namespace!, (pod) => claimsOf(pod).includes(metadata.name!)),
+      hasAny(from, "pods", metadata.namespace!, (pod) => usesClaim(pod, metadata)),
   });
 }
 
