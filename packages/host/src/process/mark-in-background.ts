@@ -14,6 +14,8 @@ const NICENESS = 6;
 export function markInBackground(): void {
   // Marking then follows no clock. Set after the start, the flag implies no others: it seeds nothing.
   setFlagsFromString("--predictable");
+  // After 100 s without a full collection V8 would make one that compacts all it can, in one long pause.
+  setFlagsFromString("--no-memory-reducer-favors-memory");
   try {
     const niceness = Math.min(19, getPriority() + NICENESS);
     for (const thread of readdirSync("/proc/self/task")) {
