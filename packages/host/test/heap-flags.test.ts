@@ -41,3 +41,8 @@ test("buffers count only where the heap is large, larger than they, and far from
   t.false(growthOf(3000, 1500)[1]);
   t.false(growthOf(450, 150, { server: "store" })[1]);
 });
+
+test("after large caches have loaded, the growth factor is not lowered before the next marking", (t) => {
+  t.deepEqual(growthOf(380, 200, { hasLoadingLimit: true }), [300, true]);
+  t.deepEqual(growthOf(380, 200), [40, true]);
+});

@@ -14,6 +14,8 @@ export interface HeapState {
   readonly limit: number;
   /** A full collection of the main thread is under way. */
   readonly isMarking: boolean;
+  /** The main thread's last full collection was while large caches loaded, under V8's own factor. */
+  readonly hasLoadingLimit?: boolean;
 }
 
 /**
@@ -28,6 +30,8 @@ export const LARGE = { buffers: 96 << 20, heap: 192 << 20 } as const;
 const YOUNG_BYTES_MAX = 16 << 20;
 /** Left alone, V8 lets a large heap grow fourfold between collections. */
 const OLD_GROWTH_PERCENT = 60;
+/** What V8 chooses by itself while much is allocated, as when caches load. */
+const V8_GROWTH_PERCENT_MAX = 300;
 /** A store's data is off-heap, and its heap is so small that V8 would collect it twice a second. */
 const STORE = { growthPercent: 160, heapBytesMax: 80 << 20 } as const;
 /** Beside caches of this size, 20 MB more for the store's thread halve its collections. */
@@ -56,6 +60,9 @@ export function heapFlags(state: HeapState): string {
 
 function growthPercent(state: HeapState): number {
   const { used, buffers } = state;
+  // Safety: V8 computes its limit again when marking starts. With a smaller factor than last time it would
+  // find the heap far beyond the limit, and mark all of it in one pause.
+  if (state.hasLoadingLimit) return V8_GROWTH_PERCENT_MAX;
   if (state.server === "store")
     return state.oldSpace <= STORE.heapBytesMax ? STORE.growthPercent : OLD_GROWTH_PERCENT;
   // The store's thread has a ballast then.

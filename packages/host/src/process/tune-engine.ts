@@ -33,7 +33,8 @@ const ARBITER_FLAGS = "--semi-space-growth-factor=1 --heap-growing-percent=30 --
 
 type Server = "api" | "store" | "arbiter";
 
-let endLoading: (() => void) | undefined;
+/** Returns whether the caches were large. */
+let endLoading: (() => boolean) | undefined;
 
 /** From the start until `tuneEngine`. It changes nothing unless the caches turn out to be large. */
 export function tuneEngineForLoading(): void {
@@ -51,12 +52,13 @@ export function tuneEngineForLoading(): void {
   endLoading = () => {
     observer.disconnect();
     if (isSet) setFlagsFromString(`--no-${COUNTS_BUFFERS}`);
+    return isSet;
   };
 }
 
 /** Leaves a process alone that was started with a size for its young generation. */
 export function tuneEngine(server: Server): void {
-  endLoading?.();
+  const hasLoadingLimit = endLoading?.() ?? false;
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
   if (/semi.space/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
   if (server === "arbiter") {
@@ -64,7 +66,7 @@ export function tuneEngine(server: Server): void {
     return;
   }
   for (const flag of FLAGS) setFlagsFromString(flag);
-  steerHeap(server);
+  steerHeap(server, hasLoadingLimit);
 }
 
 function heapSizes(): Omit<HeapState, "server" | "isMarking"> {
@@ -75,12 +77,13 @@ function heapSizes(): Omit<HeapState, "server" | "isMarking"> {
 }
 
 /** Applies `heapFlags` now and after each collection. */
-function steerHeap(server: HeapState["server"]): void {
+function steerHeap(server: HeapState["server"], afterLargeLoad: boolean): void {
+  let hasLoadingLimit = afterLargeLoad;
   let inForce = "";
   let isMarking = false;
   let isInBackground = false;
   const steer = (): void => {
-    const state = { ...heapSizes(), server, isMarking };
+    const state = { ...heapSizes(), server, isMarking, hasLoadingLimit };
     if (server === "api" && !isInBackground && state.oldSpace >= LARGE.heap) {
       isInBackground = true;
       markInBackground();
@@ -97,6 +100,8 @@ function steerHeap(server: HeapState["server"]): void {
       const { kind } = (entry as unknown as { detail: NodeGCPerformanceDetail }).detail;
       if (kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL) isMarking = true;
       else if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) isMarking = false;
+      else continue;
+      hasLoadingLimit = false;
     }
     steer();
   }).observe({ entryTypes: ["gc"] });
