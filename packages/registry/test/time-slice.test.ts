@@ -2,7 +2,11 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import test from "ava";
 import { timeSliced } from "../src/time-slice.ts";
 
-/** Runs loops whose items take at least a millisecond each; the most items that one turn saw. */
+// Only the loops' items take time: on the real clock, a process that is descheduled earns a longer slice.
+let nowMs = 0;
+performance.now = () => nowMs;
+
+/** Runs loops whose items take a millisecond each; the most items that one turn saw. */
 async function mostInOneTurn(loops: number): Promise<{ most: number; seen: number[][] }> {
   const items = Array.from({ length: 60 }, (_, at) => at);
   let [inTurn, most, isOver] = [0, 0, false];
@@ -12,7 +16,7 @@ async function mostInOneTurn(loops: number): Promise<{ most: number; seen: numbe
   const loop = async () => {
     const seen: number[] = [];
     for await (const item of timeSliced(items)) {
-      for (const until = performance.now() + 1; performance.now() < until; );
+      nowMs++;
       most = Math.max(most, ++inTurn);
       seen.push(item);
     }
