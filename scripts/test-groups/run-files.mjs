@@ -44,6 +44,9 @@ function declareFile(start, name, declarations) {
   return ended.catch(() => "reported by the hook");
 }
 
+/** What a test file may be tempted to replace while it loads. Every other file of the group would see it. */
+const sharedState = () => [Date, Date.now, performance.now, setTimeout, setInterval, process.env["PATH"]];
+
 export async function runFiles(paths) {
   registerHooks({
     resolve: (specifier, context, next) =>
@@ -51,7 +54,10 @@ export async function runFiles(paths) {
   });
   const files = new Map();
   for (const path of paths) {
+    const before = sharedState();
     await import(pathToFileURL(path).href);
+    if (sharedState().some((value, at) => value !== before[at]))
+      throw new Error(`${path} replaces a clock or the PATH: add "// Runs in its own process: REASON"`);
     if (declared.length === 0) throw new Error(`${path} has no tests`);
     files.set(path, declared.splice(0));
   }

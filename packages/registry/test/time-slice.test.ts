@@ -1,3 +1,4 @@
+// Runs in its own process: it replaces the clock.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import test from "ava";
 import { timeSliced } from "../src/time-slice.ts";
