@@ -72,6 +72,17 @@ export function versionOf(manifest: Buffer): LevelVersion {
   return { logNumber, tables };
 }
 
+/** The first key of each table in use, in order. */
+export function tableStarts(manifest: Buffer): Buffer[] {
+  const { tables } = versionOf(manifest);
+  const starts = new Map<number, Buffer>();
+  for (const { tag, values } of fieldsOf(manifest)) {
+    const [, number, , first] = values as [number, number, number, Buffer];
+    if (tag === NEW_TABLE && tables.has(number)) starts.set(number, first.subarray(0, -TRAILER_BYTES));
+  }
+  return [...starts.values()].sort(Buffer.compare);
+}
+
 /** Keys whose deletion the manifest shows: those that a table began or ended with. */
 export function deletedAtTableEnds(manifest: Buffer): readonly Buffer[] {
   const found: Buffer[] = [];

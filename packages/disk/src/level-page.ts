@@ -17,6 +17,11 @@ interface NativeIterator {
   _nextv(size: number): Promise<unknown>;
 }
 
+/** Frees the memory of a value that shares it with nothing else. */
+export function releaseValue({ buffer, byteOffset, length }: Buffer): void {
+  if (byteOffset === 0 && buffer.byteLength === length) (buffer as ArrayBuffer).transfer(0);
+}
+
 /** The pages within bounds, of the state as it was when this was made. */
 export class PageIterator {
   readonly #reading = new AbortController();

@@ -17,18 +17,18 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { CodedError, hasCode } from "@quorate/base";
-import type { OpenBatch, OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
+import type { OpenBatch, OrderedStore, PageOptions, StoreEntry, StoreRange, StoreWrite } from "@quorate/mvcc";
 import { type ChainedBatch, Level } from "level";
 import { type DiskErrorCode, diskError, errnoOf, fileDamaged } from "./disk-error.ts";
 import { folderBytes } from "./folder-bytes.ts";
 import { checkOpenTables } from "./level-check.ts";
 import { type Compactable, compactInSlices } from "./level-compact.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
-import { PageIterator } from "./level-page.ts";
+import { PageIterator, releaseValue } from "./level-page.ts";
+import { scanInThread } from "./level-scan.ts";
 import { keyText, StoreWalk } from "./store-walk.ts";
 import { appendChecksum, verifyChecksum } from "./value-checksum.ts";
 
-type Pair = readonly [Uint8Array, Uint8Array];
 type Database = Level<Buffer, Buffer>;
 type Batch = ChainedBatch<Database, Buffer, Buffer>;
 
@@ -42,6 +42,8 @@ export interface LevelStoreOptions {
   readonly onSync?: (path: string) => void;
   /** The folder that messages name, if this one is a copy of it. */
   readonly shownAs?: string;
+  /** From this size at its opening, a worker thread reads the pages with `headBytes`. */
+  readonly largeBytes?: number;
 }
 
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
@@ -49,6 +51,8 @@ const SYNC_KEY = Buffer.from([0xff]);
 /** LevelDB's default. A value of this size is nearly all of its block, so caching that serves no neighbour. */
 const BLOCK_BYTES = 4096;
 const UNCACHED = { fillCache: false, keyEncoding: "buffer", valueEncoding: "buffer" } as const;
+/** A smaller state is read in about the time that a thread takes to start. */
+const LARGE_BYTES = 64 << 20;
 /** Bound: what a close waits for while space is reclaimed, a second or two of work. */
 const RECLAIMED_BYTES_MAX = 64 << 20;
 
@@ -77,11 +81,6 @@ interface WaitingRead {
 
 function asBuffer(bytes: Uint8Array): Buffer {
   return bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
-
-/** Frees the memory of bytes that share it with nothing else. */
-function giveBack({ buffer, byteOffset, length }: Buffer): void {
-  if (byteOffset === 0 && buffer.byteLength === length) (buffer as ArrayBuffer).transfer(0);
 }
 
 /** An error of LevelDB with its cause spelled out. */
@@ -115,6 +114,7 @@ export class LevelStore implements OrderedStore {
   readonly #database: Database;
   readonly #folder: string;
   readonly #shownAs: string;
+  readonly #isLarge: boolean;
   readonly #onSync: LevelStoreOptions["onSync"];
   /** What goes with the next batch, and the batch in progress. */
   #staged: Overlay = new Map();
@@ -136,7 +136,9 @@ export class LevelStore implements OrderedStore {
   #closed = false;
   #idle: (() => void)[] = [];
 
-  private constructor(database: Database, folder: string, { onSync, shownAs }: LevelStoreOptions) {
+  private constructor(database: Database, folder: string, isLarge: boolean, options: LevelStoreOptions) {
+    const { onSync, shownAs } = options;
+    this.#isLarge = isLarge;
     this.#shownAs = shownAs ?? folder;
     this.#database = database;
     this.#folder = folder;
@@ -147,7 +149,10 @@ export class LevelStore implements OrderedStore {
    * Opens the store in `folder`, making it if absent. Throws DIRECTORY_LOCKED, STATE_DAMAGED, DISK_FULL, ...
    */
   static async open(folder: string, options: LevelStoreOptions = {}): Promise<LevelStore> {
+    const isLarge = (await folderBytes(folder)) >= (options.largeBytes ?? LARGE_BYTES);
     const database = new Level<Buffer, Buffer>(folder, {
+      // LevelDB's lock then only keeps other processes out; within this one, the data directory's lock does.
+      multithreading: isLarge,
       keyEncoding: "buffer",
       valueEncoding: "buffer",
       writeBufferSize: options.writeBufferBytes ?? 8 * 1024 * 1024,
@@ -157,7 +162,7 @@ export class LevelStore implements OrderedStore {
     });
     try {
       await database.open();
-      return new LevelStore(database, folder, options);
+      return new LevelStore(database, folder, isLarge, options);
     } catch (error) {
       throw levelError(error, "opening the state in", options.shownAs ?? folder);
     }
@@ -213,11 +218,11 @@ export class LevelStore implements OrderedStore {
   pages(
     range: StoreRange,
     pageSize = 1000,
-    { transient = false, once = false }: PageOptions = {},
-  ): AsyncIterable<readonly Pair[]> {
+    { transient = false, once = false, headBytes }: PageOptions = {},
+  ): AsyncIterable<readonly StoreEntry[]> {
     const walk = new StoreWalk(range);
     this.#walks.add(new WeakRef(walk));
-    return this.#pages(walk, { range, size: pageSize, transient, once });
+    return this.#pages(walk, { range, size: pageSize, transient, once, headBytes });
   }
 
   async reclaim(sliceBytes = RECLAIMED_BYTES_MAX): Promise<void> {
@@ -281,8 +286,8 @@ export class LevelStore implements OrderedStore {
 
   async *#pages(
     walk: StoreWalk,
-    { range, size, transient, once }: PageOptions & { readonly range: StoreRange; readonly size: number },
-  ): AsyncGenerator<readonly Pair[]> {
+    { range, size, transient, once, headBytes }: PageOptions & { range: StoreRange; size: number },
+  ): AsyncGenerator<readonly StoreEntry[]> {
     const [start, end] = [range.start, range.end].map((key) => key && asBuffer(key));
     const read = (after: Buffer | undefined) =>
       this.#alone(async () => {
@@ -295,6 +300,9 @@ export class LevelStore implements OrderedStore {
       });
     let ahead: ReturnType<typeof read> | undefined;
     try {
+      if (headBytes !== undefined && this.#isLarge && !once) {
+        for await (const heads of this.#heads(range, headBytes)) yield* pagesOf(walk.pass(heads), size);
+      }
       for (;;) {
         const part = await (ahead ?? read(walk.after));
         // A pass over a whole state reads the next page while this one is checked and used.
@@ -302,17 +310,31 @@ export class LevelStore implements OrderedStore {
         ahead?.catch(() => {});
         // Lets that read begin before this thread is busy.
         if (ahead) await nextTurn();
-        const shown = walk.pass(part.map(([key, sealed]): Pair => [key, this.#unseal(key, sealed)]));
-        for (let at = 0; at < shown.length; at += size) yield shown.slice(at, at + size);
+        yield* pagesOf(walk.pass(part.map(([key, sealed]) => [key, this.#unseal(key, sealed)])), size);
         // Measured: left to the garbage collector, the values of a large state are some 50 MB of holes
         // afterwards.
-        if (transient) for (const [, sealed] of part) giveBack(sealed);
+        if (transient) for (const [, sealed] of part) releaseValue(sealed);
         if (part.length === 0 || once) return;
       }
     } catch (error) {
       throw this.#errorOf(error, "reading the state in");
     } finally {
       walk.isOver = true;
+    }
+  }
+
+  /** The worker's iterator lives from the first page to the last, so all of them are one read. */
+  async *#heads(range: StoreRange, headBytes: number): AsyncGenerator<readonly StoreEntry[]> {
+    const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    this.#alone(() => {
+      begun.resolve();
+      return ended.promise;
+    }).catch(begun.reject);
+    await begun.promise;
+    try {
+      yield* scanInThread({ folder: this.#folder, range, headBytes });
+    } finally {
+      ended.resolve();
     }
   }
 
@@ -369,6 +391,10 @@ export class LevelStore implements OrderedStore {
       this.#failed = this.#errorOf(error, "writing the state in");
     }
   }
+}
+
+function* pagesOf(entries: readonly StoreEntry[], size: number): Generator<readonly StoreEntry[]> {
+  for (let at = 0; at < entries.length; at += size) yield entries.slice(at, at + size);
 }
 
 /** Safety: a chained batch has copied a value by the time `put` returns. */

@@ -8,9 +8,7 @@
  * Bound: memory is what is replaced ahead of the walk. A long walk over a busy range should request one page
  * at a time instead, as FrozenHistory of the mvcc package does.
  */
-import type { StoreRange } from "@quorate/mvcc";
-
-type Pair = readonly [Uint8Array, Uint8Array];
+import type { StoreEntry, StoreRange } from "@quorate/mvcc";
 
 /** A string with one character a byte: equal for equal keys, and in the same order. */
 export function keyText(key: Uint8Array): string {
@@ -49,12 +47,12 @@ export class StoreWalk {
   }
 
   /** What the walk shows of the next entries of the range as they are now; none: the range has ended. */
-  pass(found: readonly Pair[]): readonly Pair[] {
+  pass(found: readonly StoreEntry[]): readonly StoreEntry[] {
     const last = found.at(-1)?.[0];
     const upTo = last && keyText(last);
     this.#after = upTo;
     if (this.#replaced.size === 0) return found;
-    const shown: Pair[] = found.filter(([key]) => !this.#replaced.has(keyText(key)));
+    const shown: StoreEntry[] = found.filter(([key]) => !this.#replaced.has(keyText(key)));
     for (const [key, value] of this.#replaced) {
       if (upTo !== undefined && key > upTo) continue;
       this.#replaced.delete(key);

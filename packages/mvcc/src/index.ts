@@ -60,6 +60,7 @@ export {
   type OrderedStore,
   openBatch,
   type PageOptions,
+  type StoreEntry,
   type StoreRange,
   type StoreWrite,
 } from "./ordered-store.ts";

@@ -12,6 +12,7 @@ import {
   AUTH_RECORDS,
   asBuffer,
   decodeHeader,
+  hasWholeKey,
   LEASE_RECORDS,
   META_RECORDS,
   OTHER_RECORDS,
@@ -22,6 +23,9 @@ import {
 import type { RevisionLog } from "./revision-log.ts";
 import { stateDamage } from "./state-damage.ts";
 import { decodeSums, type StateDigest, SUM_NAMES } from "./state-digest.ts";
+
+/** Holds a record's header with nearly any key of Kubernetes. A record with a longer key is read again. */
+const HEAD_BYTES = 256;
 
 /** The numbers that a store resumes from. */
 export interface LoadedState {
@@ -59,13 +63,17 @@ export async function loadState(disk: OrderedStore, parts: StateParts): Promise<
   let valueBytes = 0;
   let lastRevision = 1;
   let uncompacted = 0;
-  for await (const page of disk.pages(REVISION_RECORDS, undefined, { transient: true })) {
-    for (const [key, value] of page) {
-      const main = loadRecord(asBuffer(key), value, parts, compactRevision);
+  const pages = disk.pages(REVISION_RECORDS, undefined, { transient: true, headBytes: HEAD_BYTES });
+  for await (const page of pages) {
+    for (const entry of page) {
+      const [key, head] = entry;
+      const bytes = entry.valueBytes ?? head.length;
+      const value = head.length < bytes && !hasWholeKey(head) ? disk.getSync(key)! : head;
+      const main = loadRecord(asBuffer(key), value, bytes, parts, compactRevision);
       if (main > lastRevision && main > compactRevision) uncompacted++;
       lastRevision = main;
       digest.put(key, value);
-      valueBytes += value.length;
+      valueBytes += bytes;
     }
   }
   // After all records, since only the newest version of a key counts for its lease.
@@ -135,7 +143,14 @@ function loadOther(key: Buffer, value: Buffer, parts: StateParts, own: Map<strin
   else own.set(name, value);
 }
 
-function loadRecord(key: Buffer, value: Uint8Array, parts: StateParts, compactRevision: number): number {
+/** `value` may end after the record's key; the whole record has `bytes`. */
+function loadRecord(
+  key: Buffer,
+  value: Uint8Array,
+  bytes: number,
+  parts: StateParts,
+  compactRevision: number,
+): number {
   if (key.length !== REVISION_KEY_BYTES) {
     throw kvError("CORRUPT", {
       message: `the state holds a revision key of ${key.length} bytes instead of ${REVISION_KEY_BYTES}`,
@@ -150,7 +165,7 @@ function loadRecord(key: Buffer, value: Uint8Array, parts: StateParts, compactRe
   const history = parts.index.ensure(textOf(header.key));
   if (header.tombstone) parts.index.delete(history, main, sub);
   else parts.index.put(history, main, sub, header);
-  history.noteBytes(value.length);
+  history.noteBytes(bytes);
   if (main >= compactRevision) parts.history.append(main, sub, header.tombstone, history);
   return main;
 }

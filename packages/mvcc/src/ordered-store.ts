@@ -20,7 +20,15 @@ export interface StoreRange {
 export interface PageOptions {
   readonly transient?: boolean;
   readonly once?: boolean;
+  /**
+   * The reader needs only so many bytes of each value, so an entry may have just these, and `valueBytes`.
+   * Values are still verified whole. Writes, other pages and `close` may wait until the iteration has ended.
+   */
+  readonly headBytes?: number | undefined;
 }
+
+/** `valueBytes`: the whole value's length, where `value` may be only its head. */
+export type StoreEntry = readonly [key: Uint8Array, value: Uint8Array] & { readonly valueBytes?: number };
 
 /** An atomic batch that is filled over many turns. Nothing of it is visible or durable before `write`. */
 export interface OpenBatch {
@@ -53,11 +61,7 @@ export interface OrderedStore {
    * at once. With `once` there is one page at most. Safety: providers keep no reader of an older state open
    * between two pages, since a store that retains old versions for one can resurrect deleted records.
    */
-  pages(
-    range: StoreRange,
-    pageSize?: number,
-    options?: PageOptions,
-  ): AsyncIterable<readonly (readonly [Uint8Array, Uint8Array])[]>;
+  pages(range: StoreRange, pageSize?: number, options?: PageOptions): AsyncIterable<readonly StoreEntry[]>;
   /**
    * Atomic. Batches become visible in the order of the calls; with `sync`, it and all before are durable at
    * return.

@@ -148,6 +148,11 @@ export interface RecordHeader {
   readonly valueBytes: number;
 }
 
+/** Whether the first bytes of a record are enough for `decodeHeader`, except for its `valueBytes`. */
+export function hasWholeKey(head: Uint8Array): boolean {
+  return HEADER_BYTES + readUint32(asBuffer(head), 25) <= head.length;
+}
+
 /** The record without its value. */
 export function decodeHeader(bytes: Uint8Array): RecordHeader {
   const record = asBuffer(bytes);
