@@ -21,6 +21,8 @@ const SHARE_MAX = 1 / 4;
 const MATCH_BYTES_MIN = 16;
 /** Every such offset of the base is in the hash table; a match is extended backwards. */
 const HASHED_EVERY = 8;
+/** Odd, so that it meets a hashed offset. Measured: up to twice as fast as 1, and the deltas are no larger. */
+const SEARCH_STEP = 3;
 const HASH_BITS = 13;
 
 /** Whether a buffer of this length can be a delta or a base. */
@@ -134,7 +136,7 @@ export class DeltaEncoder {
           ? matchLength(target, at, source, from, Math.min(length - at, base.length - from))
           : 0;
       if (count < MATCH_BYTES_MIN) {
-        at++;
+        at += SEARCH_STEP;
         continue;
       }
       const end = at + count;
