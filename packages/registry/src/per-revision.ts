@@ -1,4 +1,4 @@
-/** What admission and authentication read from an object, computed once for each revision of that object. */
+/** What admission, authentication and controllers read from an object, computed once for each revision. */
 import type { StoredObject } from "./stored-object.ts";
 
 /**

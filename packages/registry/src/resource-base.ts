@@ -6,8 +6,8 @@ import { type Clock, hasCode } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ChangeFeed } from "./cache/change-feed.ts";
-import { ObjectTree } from "./cache/object-tree.ts";
-import { readPrefix } from "./cache/read-prefix.ts";
+import type { ObjectTree } from "./cache/object-tree.ts";
+import { readPastState } from "./cache/read-past-state.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
 import { WatchCounts } from "./cache/watch-counts.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
@@ -108,18 +108,9 @@ export class ResourceBase implements ResourceExtent {
   }
 
   async #read(revision: number): Promise<ObjectTree> {
-    const { cache } = this;
-    const tree = ObjectTree.empty();
-    try {
-      for await (const kvs of readPrefix(this.kv, cache.prefix, revision)) {
-        for (const kv of kvs) {
-          const key = cache.keyOf(kv.key);
-          tree.set(key, cache.known(key, kv.modRevision, kv.value));
-        }
-      }
-    } catch (error) {
+    const tree = await readPastState(this.kv, this.cache, revision).catch((error: unknown) => {
       throw hasCode(error, "COMPACTED") ? error : statusOfKvError(error);
-    }
-    return cache.rememberState(revision, tree, this.clock.now());
+    });
+    return this.cache.rememberState(revision, tree, this.clock.now());
   }
 }

@@ -57,8 +57,8 @@ test("pages go over namespaces, and a limit that is just enough needs no second 
   t.is(whole.continue, undefined);
 });
 
-test("pages whose state the cache has dropped come from the store, until it is compacted", async (t) => {
-  const { configMaps, kv, clock } = await openStores(t);
+test("pages whose state the cache has dropped come from the store", async (t) => {
+  const { configMaps, clock } = await openStores(t);
   await fill(configMaps, ["a", "b", "c"]);
   const first = await configMaps.list({ namespace: "ns", limit: 1 });
   // Other lists push the state out, other changes and time the events.
@@ -75,7 +75,32 @@ test("pages whose state the cache has dropped come from the store, until it is c
   t.is(second.revision, first.revision);
   const old = await configMaps.list({ namespace: "ns", resourceVersion: "4", resourceVersionMatch: "Exact" });
   t.deepEqual(names(old), ["a", "b", "c"]);
-  t.truthy(kv);
+});
+
+test("a past state takes from the store only the values that have changed since", async (t) => {
+  const { configMaps, kv, clock } = await openStores(t);
+  const all = Array.from({ length: 200 }, (_, at) => `c${String(at).padStart(3, "0")}`);
+  await fill(configMaps, all);
+  const before = await configMaps.list({ namespace: "ns" });
+  await configMaps.delete("ns", "c199", {}, context("ns"));
+  await fill(configMaps, ["later"]);
+  for (let i = 0; i < 150; i++) {
+    const name = all[i % 40]!;
+    await configMaps.update("ns", name, () => configMap(name, { i: String(i) }), context("ns"));
+    clock.advance(1_000);
+  }
+  let values = 0;
+  const range = kv.range.bind(kv);
+  kv.range = async (request, ...rest) => {
+    const response = await range(request, ...rest);
+    values += response.kvs.filter(({ value }) => value.length > 0).length;
+    return response;
+  };
+  const resourceVersion = String(before.revision);
+  const past = await configMaps.list({ namespace: "ns", resourceVersion, resourceVersionMatch: "Exact" });
+  const decoded = ({ items }: typeof past) => items.map((item) => item.decode());
+  t.deepEqual(decoded(past), decoded(before));
+  t.is(values, 41);
 });
 
 test("a state whose pages are asked for ends soon after the store has been compacted", async (t) => {

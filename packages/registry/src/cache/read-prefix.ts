@@ -5,7 +5,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { prefixEnd } from "@quorate/base";
-import type { KeyValue, Kv, RangeResponse } from "@quorate/mvcc";
+import type { KeyValue, Kv, RangeRequest, RangeResponse } from "@quorate/mvcc";
 
 /** Bound: the target size of a page in bytes, estimated from the previous page, and its maximum of keys. */
 const PAGE_BYTES = 256 << 10;
@@ -22,11 +22,12 @@ export async function* readPrefix(
   kv: Kv,
   prefix: string,
   revision: number,
+  options: Pick<RangeRequest, "keysOnly"> = {},
 ): AsyncGenerator<readonly KeyValue[]> {
   const rangeEnd = prefixEnd(Buffer.from(prefix));
   let from = Buffer.from(prefix);
   let isWhole = false;
-  const pieces = kv.rangePieces?.({ key: from, rangeEnd, revision, serializable: true });
+  const pieces = kv.rangePieces?.({ ...options, key: from, rangeEnd, revision, serializable: true });
   for await (const { kvs, isLast } of pieces ?? []) {
     if (kvs.length > 0) from = keyAfter(kvs.at(-1)!);
     isWhole = isLast;
@@ -34,7 +35,7 @@ export async function* readPrefix(
   }
   if (isWhole) return;
   const read = (key: Uint8Array, limit: number): Promise<RangeResponse> =>
-    kv.range({ key, rangeEnd, limit, revision, serializable: true });
+    kv.range({ ...options, key, rangeEnd, limit, revision, serializable: true });
   let next = read(from, FIRST_PAGE_KEYS);
   let readBytes = 0;
   for (;;) {

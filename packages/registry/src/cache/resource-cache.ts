@@ -124,14 +124,15 @@ export class ResourceCache {
     this.#onChange?.();
   }
 
-  /**
-   * The object of a stored value. Reuses the cached object of the same revision, unless that could not be
-   * decrypted.
-   */
-  known(key: string, revision: number, value: Uint8Array, pool = this.#pool): CachedObject {
+  /** The cached object if it has this revision, unless it could not be decrypted. */
+  reusable(key: string, revision: number): CachedObject | undefined {
     const cached = this.#tree.get(key);
-    const isKnown = cached?.revision === revision && !cached.isEncrypted;
-    return isKnown ? cached : this.objectOf(key, revision, value, pool);
+    return cached?.revision === revision && !cached.isEncrypted ? cached : undefined;
+  }
+
+  /** The object of a stored value; the cached one where it is `reusable`. */
+  known(key: string, revision: number, value: Uint8Array, pool = this.#pool): CachedObject {
+    return this.reusable(key, revision) ?? this.objectOf(key, revision, value, pool);
   }
 
   /** An empty state for `install`, to which the stored values are added in key order. */
