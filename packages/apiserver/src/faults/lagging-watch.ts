@@ -8,6 +8,9 @@ export function laggingWatch(watch: ObjectWatch, clock: Clock, lagMs: () => numb
     get revision() {
       return watch.revision;
     },
+    get isReplaying() {
+      return watch.isReplaying === true;
+    },
     next: (into, max) => watch.next(into, max),
     onReady: (callback) =>
       watch.onReady(() => {
