@@ -9,7 +9,10 @@ import test from "ava";
 import { dropAlpnOffer } from "../src/connection/drop-alpn-offer.ts";
 import { ExtraAcceptors } from "../src/connection/extra-acceptors.ts";
 import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
+import { SecureListener } from "../src/connection/secure-listener.ts";
+import { DEFAULT_LIMITS } from "../src/limits.ts";
 import { WatchTracker } from "../src/verbs/watch-tracker.ts";
+import { issueCa } from "./support/certificates.ts";
 
 function tracked() {
   const clock = new ManualClock();
@@ -123,6 +126,20 @@ test("extra acceptors take 16 connections in one turn, and leave the port when c
   let tries = 0;
   while (!(await isRefused()) && ++tries < 50) await sleep(100);
   t.true(tries < 50);
+});
+
+test.serial("a member with peers starts its extra acceptors before it has a client", async (t) => {
+  const { execPath } = process;
+  const { cert, key } = await issueCa("serving");
+  const warned = Promise.withResolvers<string>();
+  const options = { rules: { hasPeers: true }, warn: warned.resolve };
+  const listener = new SecureListener({ cert, key, clientCa: cert }, DEFAULT_LIMITS, () => {}, options);
+  t.teardown(() => listener.stopAccepting());
+  // The warning shows the attempt.
+  process.execPath = `${execPath}-missing`;
+  await listener.listen("127.0.0.1", 0);
+  process.execPath = execPath;
+  t.regex(await warned.promise, /could not duplicate the listening socket/);
 });
 
 test.serial("a server that can't start the process for its extra acceptors says so", async (t) => {

@@ -53,7 +53,7 @@ const CHECK_EVERY_MS = 5_000;
 const WINDOWS_MAX = 1_000;
 /** Connections that wait to be accepted: the kernel's limit, as in Go. Node's default is 511. */
 const BACKLOG = 65_535;
-/** From this many connections on, a server may meet a crowd of new ones. */
+/** From this many connections on, even a server without peers may meet a crowd of new ones. */
 const MANY_CONNECTIONS = 64;
 const MEGABYTE = 1024 * 1024;
 const PLAIN_HTTP_RESPONSE =
@@ -154,6 +154,7 @@ export class SecureListener {
   async listen(host: string, port: number): Promise<number> {
     this.#server.listen({ port, host, backlog: BACKLOG, ...(this.#rules.sharesPort && { reusePort: true }) });
     await once(this.#server, "listening");
+    if (this.#rules.hasPeers) this.#acceptors.start();
     return (this.#server.address() as AddressInfo).port;
   }
 

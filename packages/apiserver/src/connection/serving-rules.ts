@@ -10,6 +10,8 @@ export interface ServingRules {
   readonly transportSecurity?: string;
   /** Binds with SO_REUSEPORT, so that other processes can listen on the same port. */
   readonly sharesPort?: boolean;
+  /** Other members serve the same clients, and all of theirs may come at once while this one has none. */
+  readonly hasPeers?: boolean;
   /** No HTTP/2. */
   readonly isHttp1Only?: boolean;
   /** Patterns of the allowed CORS origins; absent: same origin only. */

@@ -57,6 +57,8 @@ export interface MemberStore {
   readonly overrides?: OverrideConnections;
   readonly leadership: Leadership;
   readonly namespaceSettleMs: number;
+  /** See ServingRules. */
+  readonly hasPeers?: boolean;
   readonly storeMetrics?: (delays?: readonly number[]) => Promise<string>;
   /** See ApiServerDependencies. */
   readonly members?: () => Promise<string>;
@@ -145,6 +147,7 @@ export async function serveMemberApi(
   const api = await serveApi({
     ...options.apiServer,
     ...options.controllers,
+    rules: { ...options.apiServer.rules, hasPeers: store.hasPeers === true },
     kv: store.kv,
     overrides: overrides?.stores,
     overriddenResources: options.storeOverrides?.map(({ resources }) => resources),

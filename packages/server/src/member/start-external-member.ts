@@ -71,6 +71,7 @@ export async function startExternalMember(
       overrides,
       leadership,
       namespaceSettleMs: SETTLE_MS,
+      hasPeers: true,
       workers: shared && { socket: shared.place, signal: givenUp.signal },
     });
   };

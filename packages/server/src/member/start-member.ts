@@ -127,6 +127,7 @@ async function openApi(
     kv: replica.kv,
     leadership: leaders,
     namespaceSettleMs: members.length > 1 ? SETTLE_MS : 0,
+    hasPeers: members.length > 1,
     workers,
     overrides,
     members: async () => (await import("./members-report.ts")).membersReport(options.peers),
