@@ -121,11 +121,7 @@ test("extra acceptors take 16 connections in one turn, and leave the port when c
   t.is(inTurnMax, 16);
   const { port } = server.address() as AddressInfo;
   await Promise.all([acceptors.close(), once(server.close(), "close")]);
-  // The process that made the duplicates may still be ending.
-  const isRefused = () => once(connect(port, "127.0.0.1").unref(), "connect").then(() => false, Boolean);
-  let tries = 0;
-  while (!(await isRefused()) && ++tries < 50) await sleep(100);
-  t.true(tries < 50);
+  await t.throwsAsync(once(connect(port, "127.0.0.1").unref(), "connect"), { code: "ECONNREFUSED" });
 });
 
 test.serial("a member with peers starts its extra acceptors before it has a client", async (t) => {

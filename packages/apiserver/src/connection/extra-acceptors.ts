@@ -22,6 +22,8 @@ export class ExtraAcceptors {
   readonly #warn: (message: string) => void;
   readonly #acceptors: Server[] = [];
   #child: ChildProcess | undefined;
+  /** The child holds the port until then. */
+  #childEnded: Promise<unknown> | undefined;
   #isStarted = false;
   #isClosed = false;
 
@@ -44,7 +46,7 @@ export class ExtraAcceptors {
         stdio: ["ignore", "ignore", "ignore", "ipc"],
         timeout: SPAWN_TIMEOUT_MS,
       });
-      this.#child.on("error", () => {});
+      this.#childEnded = new Promise((resolve) => this.#child!.on("error", () => {}).on("close", resolve));
       this.#child.on("close", (code, signal) => this.#ended(`it ended with ${signal ?? `code ${code}`}`));
       this.#child.on("message", (_, duplicate) => duplicate && this.#listenOn(duplicate));
       this.#child.send(DUPLICATES, socket);
@@ -74,6 +76,7 @@ export class ExtraAcceptors {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#child?.kill();
-    await Promise.all(this.#acceptors.splice(0).map((one) => new Promise((resolve) => one.close(resolve))));
+    const closed = this.#acceptors.splice(0).map((one) => new Promise((resolve) => one.close(resolve)));
+    await Promise.all([...closed, this.#childEnded]);
   }
 }
