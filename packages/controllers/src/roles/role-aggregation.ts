@@ -13,7 +13,7 @@ import {
   objectIn,
   objectsIn,
 } from "@quorate/object";
-import type { ResourceStore } from "@quorate/registry";
+import { type ResourceStore, timeSliced } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { OnePass } from "../one-pass.ts";
 import { changeObject } from "../write-as-server.ts";
@@ -62,7 +62,8 @@ export class RoleAggregation implements Controller {
 
   async #sync(): Promise<undefined> {
     const { items } = await this.#roles.list({ namespace: "", resourceVersion: "0" });
-    const roles = items.map((item) => item.decode());
+    const roles: KubernetesObject[] = [];
+    for await (const item of timeSliced(items)) roles.push(item.decode());
     roles.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
     // Aggregation may be nested: the watch event of this write starts another pass.
     for (const role of roles.filter((one) => one["aggregationRule"])) {
