@@ -21,7 +21,7 @@ const SHARE_MAX = 1 / 4;
 const MATCH_BYTES_MIN = 16;
 /** Every such offset of the base is in the hash table; a match is extended backwards. */
 const HASHED_EVERY = 8;
-/** Odd, so that it meets a hashed offset. Measured: up to twice as fast as 1, and the deltas are no larger. */
+/** Odd, so that it meets a hashed offset. Measured: up to twice as fast as 1, with deltas no larger. */
 const SEARCH_STEP = 3;
 const HASH_BITS = 13;
 
