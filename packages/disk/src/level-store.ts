@@ -323,7 +323,7 @@ export class LevelStore implements OrderedStore {
     }
   }
 
-  /** The worker's iterator lives from the first page to the last, so all of them are one read. */
+  /** The worker has iterators open from the first page to the last, so all pages are one read. */
   async *#heads(range: StoreRange, headBytes: number): AsyncGenerator<readonly StoreEntry[]> {
     const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     this.#alone(() => {
