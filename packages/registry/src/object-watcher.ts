@@ -6,9 +6,9 @@ import { hasCode } from "@quorate/base";
 import { expired, type KubernetesObject, StatusError } from "@quorate/object";
 import { apiVersionOf, type Kind, type ResourceTable } from "@quorate/schema";
 import { TypedEvent } from "./cache/cache-event.ts";
-import { type CursorStart, type HistoryPiece, ObjectCursor } from "./cache/object-cursor.ts";
+import type { HistoryPiece } from "./cache/history-piece.ts";
+import { type CursorStart, ObjectCursor } from "./cache/object-cursor.ts";
 import { plainObject } from "./cache/plain-object.ts";
-import { readHistory } from "./cache/read-history.ts";
 import type { Scope } from "./cache/wake-list.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import { readPage } from "./read-page.ts";
@@ -127,10 +127,10 @@ export class ObjectWatcher {
   };
 
   readonly #readHistory = async (revision: number): Promise<HistoryPiece> => {
-    const { kv, cache, freshness } = this.#base;
+    const { historyReader, freshness } = this.#base;
     for (let tries = 1; ; tries++) {
       try {
-        return await readHistory(kv, cache, revision);
+        return await historyReader.pieceAfter(revision);
       } catch (error) {
         if (hasCode(error, "COMPACTED")) {
           throw expired(`too old resource version: ${revision} (${error.details.compactRevision})`);

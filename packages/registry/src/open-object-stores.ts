@@ -50,6 +50,8 @@ export interface ObjectStoresOptions extends ObjectKv {
 
 /** Past states unused for this long are evicted: no continue request comes that late. */
 const STATE_TTL_MS = 300_000;
+/** A reflector that has lost its server tries again within a minute. */
+const HISTORY_TTL_MS = 60_000;
 /** An index that no list has used for this long is dropped. */
 const INDEX_TTL_MS = 15 * 60_000;
 const SERVICES_PREFIX = "/registry/services/specs/";
@@ -223,6 +225,7 @@ class KvObjectStores implements ObjectStores {
       const usedSinceMs = this.#clock.now() - STATE_TTL_MS;
       for (const cache of this.#directory.caches()) {
         cache.dropStatesUnused(usedSinceMs);
+        cache.history.dropUnused(this.#clock.now() - HISTORY_TTL_MS);
         cache.indexes.dropUnused(this.#clock.now() - INDEX_TTL_MS);
       }
       this.#scheduleStates();

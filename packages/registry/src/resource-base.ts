@@ -6,6 +6,7 @@ import { type Clock, hasCode } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ChangeFeed } from "./cache/change-feed.ts";
+import { HistoryReader } from "./cache/history-reader.ts";
 import type { ObjectTree } from "./cache/object-tree.ts";
 import { readPastState } from "./cache/read-past-state.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
@@ -40,6 +41,7 @@ export class ResourceBase implements ResourceExtent {
   readonly freshness: CacheFreshness;
   readonly loaded: () => Promise<void>;
   readonly history: CompactionProbe;
+  readonly historyReader: HistoryReader;
   readonly watchCounts = new WatchCounts();
   /** States that are being read from the store, so that readers of one revision share the work. */
   readonly #reading = new Map<number, Promise<ObjectTree>>();
@@ -52,6 +54,7 @@ export class ResourceBase implements ResourceExtent {
     this.freshness = options.freshness;
     this.loaded = options.loaded;
     this.history = new CompactionProbe(this.kv, this.clock, this.cache.prefix);
+    this.historyReader = new HistoryReader(options);
   }
 
   countIn(namespace: string): number {

@@ -10,16 +10,10 @@ import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
 import { type CacheEvent, InitialEvent, TypedEvent } from "./cache-event.ts";
 import type { CachedObject } from "./cached-object.ts";
 import type { EventRing } from "./event-ring.ts";
+import type { HistoryPiece } from "./history-piece.ts";
 import { plainObject } from "./plain-object.ts";
 import type { ResourceCache } from "./resource-cache.ts";
 import type { Scope, Waiter } from "./wake-list.ts";
-
-/** Changes after a revision, as far as one read goes. */
-export interface HistoryPiece {
-  readonly events: readonly CacheEvent[];
-  /** Every change up to this revision is among `events`. */
-  readonly revision: number;
-}
 
 /** What a cursor needs of its store. */
 export interface CursorOptions {
@@ -254,7 +248,9 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (this.#isReading) return;
     this.#isReading = true;
     this.#options.readHistory(this.#revision).then(
-      ({ events, revision }) => {
+      (piece) => {
+        const { revision } = piece;
+        const events = piece.eventsAfter(this.#revision, this.#options.scope);
         this.#past = events;
         this.#pastAt = 0;
         this.#pastRevision = revision;

@@ -1,42 +1,48 @@
 /**
  * Changes that the ring no longer holds, read from the store's history: a watch from the past that is
- * cancelled as soon as a piece is full, so that a slow reader holds no more than a piece.
+ * cancelled as soon as a piece is full.
  */
 import { prefixEnd } from "@quorate/base";
-import type { Change, Kv, Watch } from "@quorate/mvcc";
+import { type Change, type KeyValue, type Kv, kvError, type Watch } from "@quorate/mvcc";
 import { CacheEvent } from "./cache-event.ts";
-import type { HistoryPiece } from "./object-cursor.ts";
+import type { CachedObject } from "./cached-object.ts";
+import { HistoryPiece } from "./history-piece.ts";
 import type { ResourceCache } from "./resource-cache.ts";
 
 /** Bound: a piece ends with the batch that reaches one of these. */
 const PIECE_CHANGES = 1_000;
 const PIECE_BYTES = 4 << 20;
 
-/** The changes after `revision`; rejects with what ends the watch, COMPACTED if they are compacted. */
-export function readHistory(kv: Kv, cache: ResourceCache, revision: number): Promise<HistoryPiece> {
+/**
+ * The changes after `since`, up to `until` at most. Rejects with what ends the watch, COMPACTED if they are
+ * compacted.
+ */
+export function readHistory(
+  kv: Kv,
+  cache: ResourceCache,
+  since: number,
+  until: number,
+): Promise<HistoryPiece> {
   return new Promise((resolve, reject) => {
-    const events: CacheEvent[] = [];
-    let bytes = 0;
+    const piece = new PieceBuilder(cache);
     let isDone = false;
     const watch: Watch = kv.watch(
       {
         key: Buffer.from(cache.prefix),
         rangeEnd: prefixEnd(Buffer.from(cache.prefix)),
-        startRevision: revision + 1,
+        startRevision: since + 1,
         prevKv: true,
       },
       {
-        batch: (batch) => {
+        batch: ({ changes, revision }) => {
           if (isDone) return;
-          for (const change of batch.changes) {
-            const event = eventOf(cache, change);
-            if (event) events.push(event);
-            bytes += change.kv.value.length;
-          }
-          if (batch.changes.length > 0 && events.length < PIECE_CHANGES && bytes < PIECE_BYTES) return;
+          const lacking = changes.find(lacksPrevious);
+          if (!lacking) for (const change of changes) if (change.kv.modRevision <= until) piece.add(change);
+          if (!lacking && changes.length > 0 && revision < until && !piece.isFull) return;
           isDone = true;
           watch.cancel();
-          resolve({ events, revision: batch.revision });
+          if (lacking) reject(kvError("COMPACTED", { details: { compactRevision: lacking.kv.modRevision } }));
+          else resolve(piece.finish(since, Math.max(since, Math.min(revision, until))));
         },
         closed: (error) => {
           if (isDone) return;
@@ -50,10 +56,44 @@ export function readHistory(kv: Kv, cache: ResourceCache, revision: number): Pro
   });
 }
 
-function eventOf(cache: ResourceCache, { type, kv, prevKv }: Change): CacheEvent | undefined {
-  const key = cache.keyOf(kv.key);
-  const previous = prevKv && cache.objectOf(key, prevKv.modRevision, prevKv.value);
-  if (type === "delete" && !previous) return undefined;
-  const object = type === "put" ? cache.known(key, kv.modRevision, kv.value) : undefined;
-  return new CacheEvent(kv.modRevision, key, object, previous, 0);
+/** The store still delivers the change at its compact revision, but not the state before it. */
+function lacksPrevious({ type, kv, prevKv }: Change): boolean {
+  return !prevKv && (type === "delete" || kv.createRevision !== kv.modRevision);
+}
+
+class PieceBuilder {
+  readonly #cache: ResourceCache;
+  readonly #events: CacheEvent[] = [];
+  /** The newest state of each key, which the key's next event shares. */
+  readonly #newest = new Map<string, CachedObject | undefined>();
+  #readBytes = 0;
+  #ownBytes = 0;
+
+  constructor(cache: ResourceCache) {
+    this.#cache = cache;
+  }
+
+  get isFull(): boolean {
+    return this.#events.length >= PIECE_CHANGES || this.#readBytes >= PIECE_BYTES;
+  }
+
+  add({ type, kv, prevKv }: Change): void {
+    const key = this.#cache.keyOf(kv.key);
+    const previous = prevKv && (this.#newest.get(key) ?? this.#objectOf(key, prevKv));
+    const object = type === "put" ? this.#objectOf(key, kv) : undefined;
+    this.#newest.set(key, object);
+    this.#events.push(new CacheEvent(kv.modRevision, key, object, previous, 0));
+    this.#readBytes += kv.value.length + (prevKv?.value.length ?? 0);
+  }
+
+  finish(since: number, revision: number): HistoryPiece {
+    return new HistoryPiece(since, revision, this.#events, this.#ownBytes);
+  }
+
+  #objectOf(key: string, { modRevision, value }: KeyValue): CachedObject {
+    const cached = this.#cache.reusable(key, modRevision);
+    if (cached) return cached;
+    this.#ownBytes += value.length;
+    return this.#cache.objectOf(key, modRevision, value);
+  }
 }

@@ -10,6 +10,7 @@ import type { CacheState } from "./cache-image.ts";
 import { CachedObject, type ForeignReader } from "./cached-object.ts";
 import { DeltaCompressor } from "./delta-compressor.ts";
 import { EventRing } from "./event-ring.ts";
+import { HistoryCache } from "./history-cache.ts";
 import { ObjectIndexes } from "./object-index.ts";
 import { ObjectTree } from "./object-tree.ts";
 import { isAt } from "./stored-bytes.ts";
@@ -60,6 +61,7 @@ export class ResourceCache {
   #tree = ObjectTree.empty();
   #indexes = new ObjectIndexes(this.#tree);
   #ring: EventRing;
+  #history = new HistoryCache();
   readonly #snapshots = new Map<number, PastState>();
   /**
    * Revision of the newest change to this resource: states between it and the feed's revision are identical.
@@ -102,6 +104,11 @@ export class ResourceCache {
     return this.#ring;
   }
 
+  /** What has been read of the changes before the ring. */
+  get history(): HistoryCache {
+    return this.#history;
+  }
+
   /** The total size of all objects; those that another server stored count at their stored size. */
   get bytes(): number {
     return this.#bytes;
@@ -117,6 +124,7 @@ export class ResourceCache {
     this.#tree = tree;
     this.#indexes = new ObjectIndexes(tree);
     this.#ring = new EventRing(revision);
+    this.#history = new HistoryCache();
     this.#snapshots.clear();
     this.#changedAt = revision;
     this.#bytes = bytes;

@@ -1,0 +1,157 @@
+/** Watches that resume from before the ring, as all do after a restart. */
+import { CodedError, seededRandom } from "@quorate/base";
+import type { Kv, WatchRequest, WatchSink } from "@quorate/mvcc";
+import { parseFieldSelector, parseLabelSelector } from "@quorate/object";
+import test, { type ExecutionContext } from "ava";
+import { HistoryCache } from "../src/cache/history-cache.ts";
+import { HistoryPiece } from "../src/cache/history-piece.ts";
+import type { ResourceStore, WatchOptions } from "../src/index.ts";
+import { configMap, context, openStores } from "./support/open-stores.ts";
+import { textOf, WatchReader } from "./support/watch-reader.ts";
+
+const put = (store: ResourceStore, name: string, labels: Record<string, string> = {}, namespace = "ns") =>
+  store.update(
+    namespace,
+    name,
+    (current) => ({ ...(current ?? configMap(name)), metadata: { name, labels } }),
+    context(namespace),
+    { createIfAbsent: true },
+  );
+
+async function follow(store: ResourceStore, revision: number, options: Partial<WatchOptions> = {}) {
+  const resourceVersion = String(revision);
+  return new WatchReader(
+    await store.watch({ namespace: "", allowBookmarks: false, resourceVersion, ...options }),
+  );
+}
+
+type Watching = (request: WatchRequest, sink: WatchSink) => ReturnType<Kv["watch"]>;
+
+/** New stores over the same store. `reads` are the start revisions of their reads of history. */
+async function restart(t: ExecutionContext, kv: Kv, watching: Watching = (...args) => kv.watch(...args)) {
+  const reads: number[] = [];
+  const watch: Watching = (request, sink) => {
+    if (request.prevKv) reads.push(request.startRevision!);
+    return watching(request, sink);
+  };
+  const get = (_: Kv, name: keyof Kv) => (name === "watch" ? watch : (kv[name] as () => void)?.bind(kv));
+  return { ...(await openStores(t, { through: () => new Proxy(kv, { get }) })), reads };
+}
+
+test("watchers that resume after a restart get what they would have got, from a few shared reads", async (t) => {
+  const random = seededRandom(7);
+  const pick = (count: number) => random.int(count);
+  const { configMaps, kv } = await openStores(t);
+  const selections: Partial<WatchOptions>[] = [
+    {},
+    { namespace: "ns1" },
+    { namespace: "ns0", fieldSelector: parseFieldSelector("metadata.name=m3") },
+    { fieldSelector: parseFieldSelector("metadata.name=m4") },
+    ...["node=0", "node=1", "node=2,step!=1", "node!=0", "step=2"].map((text) => ({
+      labelSelector: parseLabelSelector(text),
+    })),
+  ];
+  const live = await Promise.all(selections.map((options) => follow(configMaps, 1, options)));
+  const changes = 2_500;
+  for (let step = 0; step < changes; step++) {
+    const [name, namespace] = [`m${pick(12)}`, `ns${pick(2)}`];
+    const labels = { node: String(pick(3)), step: String(step % 3), unique: String(step) };
+    await (pick(5) === 0
+      ? configMaps
+          .delete(namespace, name, {}, context(namespace))
+          .catch(() => put(configMaps, name, labels, namespace))
+      : put(configMaps, name, labels, namespace));
+    for (const reader of live) reader.take();
+  }
+  const restarted = await restart(t, kv);
+  const resumed = await Promise.all(
+    Array.from({ length: 300 }, async (_, index) => {
+      const [revision, selection] = [1 + pick(changes), index % selections.length];
+      const expected = live[selection]!.events.filter((event) => event.revision > revision).map(textOf);
+      return { expected, reader: await follow(restarted.configMaps, revision, selections[selection]) };
+    }),
+  );
+  const texts = await Promise.all(resumed.map(({ reader, expected }) => reader.until(expected.length)));
+  t.deepEqual(
+    texts.map((one) => one.join()),
+    resumed.map(({ expected }) => expected.join()),
+  );
+  t.true(restarted.reads.length >= 3 && restarted.reads.length <= 6, `reads from ${restarted.reads}`);
+});
+
+test("a piece that is ahead of the cache repeats no event", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  await put(configMaps, "a");
+  const late: (() => void)[] = [];
+  const restarted = await restart(t, kv, (request, sink) =>
+    kv.watch(
+      request,
+      request.prevKv ? sink : { ...sink, batch: (batch) => late.push(() => sink.batch(batch)) },
+    ),
+  );
+  await put(configMaps, "b");
+  const reader = await follow(restarted.configMaps, 1);
+  await reader.until(1);
+  reader.take();
+  await put(configMaps, "c");
+  for (const deliver of late) deliver();
+  await reader.until(3);
+  t.deepEqual(reader.take(), ["ADDED a@2", "ADDED b@3", "ADDED c@4"]);
+});
+
+for (const change of ["update", "delete"]) {
+  test(`a watch from just before a compacted ${change} gets a 410, not a wrong event or none`, async (t) => {
+    const { configMaps, kv } = await openStores(t);
+    await put(configMaps, "a");
+    await (change === "update"
+      ? put(configMaps, "a", { x: "1" })
+      : configMaps.delete("ns", "a", {}, context("ns")));
+    await put(configMaps, "b");
+    await kv.compact({ revision: 3 });
+    const restarted = await restart(t, kv);
+    const readers = await Promise.all([1, 2, 3].map((revision) => follow(restarted.configMaps, revision)));
+    t.deepEqual(await Promise.all(readers.map((reader) => reader.until(1))), [
+      ["ERROR 410"],
+      ["ERROR 410"],
+      ["ADDED b@4"],
+    ]);
+  });
+}
+
+test("one read tells all watchers before the compaction, and spares those after it", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  for (let i = 0; i < 40; i++) await put(configMaps, `m${i}`);
+  await kv.compact({ revision: 30 });
+  const { configMaps: restarted, reads } = await restart(t, kv);
+  const readers = await Promise.all(Array.from({ length: 35 }, (_, index) => follow(restarted, index + 1)));
+  const firsts = await Promise.all(readers.map(async (reader) => (await reader.until(1))[0]));
+  t.is(firsts.lastIndexOf("ERROR 410"), 27);
+  t.is(firsts[28], "ADDED m28@30");
+  t.deepEqual(reads, [2, 30]);
+});
+
+test("watchers that share a read all go on after the store's connection is lost", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  for (const name of ["a", "b"]) await put(configMaps, name);
+  let failures = 2;
+  const restarted = await restart(t, kv, (request, sink) => {
+    if (!request.prevKv || failures-- <= 0) return kv.watch(request, sink);
+    setImmediate(() => sink.closed(new CodedError("UNAVAILABLE", "lost")));
+    return { cancel() {}, requestProgress() {} };
+  });
+  const [first, second] = await Promise.all([1, 2].map((revision) => follow(restarted.configMaps, revision)));
+  t.deepEqual(await Promise.all([first!.until(2), second!.until(1)]), [
+    ["ADDED a@2", "ADDED b@3"],
+    ["ADDED b@3"],
+  ]);
+});
+
+test("pieces are evicted oldest first beyond their bytes, and when nobody uses them", (t) => {
+  const history = new HistoryCache();
+  for (const since of [20, 10, 30, 0]) history.add(new HistoryPiece(since, since + 10, [], 12 << 20), 0, 0);
+  const cached = () => [5, 15, 25, 35].filter((revision) => history.find(revision, revision));
+  t.deepEqual(cached(), [5, 35]);
+  t.is(history.nextSince(10), 30);
+  history.dropUnused(10);
+  t.deepEqual(cached(), [35]);
+});
