@@ -171,6 +171,11 @@ export interface WatchRequest {
    * 10 minutes when idle).
    */
   readonly progressNotify?: boolean;
+  /**
+   * The sink wants no more values than this. A provider that is ahead of its sink may then end the watch
+   * without an error, after the batch that reaches it.
+   */
+  readonly bytesMax?: number;
 }
 
 /**

@@ -7,6 +7,7 @@ import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import type { FieldSelector } from "@quorate/object";
 import type { ObjectWatch, ResourceStore, WatchEvent } from "./resource-store.ts";
 import type { StoredObject } from "./stored-object.ts";
+import { afterTimeSlice } from "./time-slice.ts";
 
 /** Called in the order of the changes, within one turn for a batch; they must not throw. */
 export interface InformerHandlers {
@@ -31,7 +32,7 @@ export interface InformerOptions {
   readonly skipsUnreadable?: boolean;
 }
 
-/** Bound: events handled before yielding to the event loop. */
+/** Bound: events handled between two looks at the time slice. */
 const BATCH_MAX = 200;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 5_000;
@@ -157,9 +158,19 @@ export class ObjectInformer {
   }
 
   #pump(watch: ObjectWatch, run: number): void {
-    if (this.#isOver(run) || !this.#drain(watch, run)) return;
-    // Pending events are read in a later turn.
-    watch.onReady(() => this.#pump(watch, run));
+    const pumpOn = () => this.#pump(watch, run);
+    // By time, not a batch a turn: a busy server has few turns, and kubelets wait for the Node authorizer.
+    while (!this.#isOver(run) && this.#drain(watch, run)) {
+      if (this.#isCaughtUp) {
+        watch.onReady(pumpOn);
+        return;
+      }
+      const pause = afterTimeSlice();
+      if (pause) {
+        void pause.then(pumpOn);
+        return;
+      }
+    }
   }
 
   /** Delivers one batch; false where the watch has ended. */

@@ -3,6 +3,9 @@ import { CodedError, seededRandom } from "@quorate/base";
 import type { Kv, WatchRequest, WatchSink } from "@quorate/mvcc";
 import { parseFieldSelector, parseLabelSelector } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
+import { CacheEvent } from "../src/cache/cache-event.ts";
+import { CachedObject } from "../src/cache/cached-object.ts";
+import { EventRing } from "../src/cache/event-ring.ts";
 import { HistoryCache } from "../src/cache/history-cache.ts";
 import { HistoryPiece } from "../src/cache/history-piece.ts";
 import type { ResourceStore, WatchOptions } from "../src/index.ts";
@@ -38,7 +41,7 @@ async function restart(t: ExecutionContext, kv: Kv, watching: Watching = (...arg
   return { ...(await openStores(t, { through: () => new Proxy(kv, { get }) })), reads };
 }
 
-test("watchers that resume after a restart get what they would have got, from a few shared reads", async (t) => {
+test("watchers that resume miss nothing, and share a few reads after a restart", async (t) => {
   const random = seededRandom(7);
   const pick = (count: number) => random.int(count);
   const { configMaps, kv } = await openStores(t);
@@ -64,19 +67,38 @@ test("watchers that resume after a restart get what they would have got, from a 
     for (const reader of live) reader.take();
   }
   const restarted = await restart(t, kv);
-  const resumed = await Promise.all(
-    Array.from({ length: 300 }, async (_, index) => {
-      const [revision, selection] = [1 + pick(changes), index % selections.length];
-      const expected = live[selection]!.events.filter((event) => event.revision > revision).map(textOf);
-      return { expected, reader: await follow(restarted.configMaps, revision, selections[selection]) };
-    }),
-  );
-  const texts = await Promise.all(resumed.map(({ reader, expected }) => reader.until(expected.length)));
-  t.deepEqual(
-    texts.map((one) => one.join()),
-    resumed.map(({ expected }) => expected.join()),
-  );
+  // The first server has all changes in its ring.
+  for (const store of [configMaps, restarted.configMaps]) {
+    const resumed = await Promise.all(
+      Array.from({ length: 200 }, async (_, index) => {
+        const [revision, selection] = [1 + pick(changes), index % selections.length];
+        const expected = live[selection]!.events.filter((event) => event.revision > revision).map(textOf);
+        return { expected, reader: await follow(store, revision, selections[selection]) };
+      }),
+    );
+    await Promise.all(resumed.map(({ reader, expected }) => reader.until(expected.length)));
+    t.deepEqual(
+      resumed.map(({ reader }) => reader.take().join()),
+      resumed.map(({ expected }) => expected.join()),
+    );
+  }
   t.true(restarted.reads.length >= 3 && restarted.reads.length <= 6, `reads from ${restarted.reads}`);
+});
+
+test("a piece ends where the store ends its watch early", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  for (const name of ["a", "b"]) await put(configMaps, name);
+  const restarted = await restart(t, kv, (request, sink) => {
+    const batch: WatchSink["batch"] = (one) => {
+      sink.batch(one);
+      watch.cancel();
+      sink.closed(undefined);
+    };
+    const watch = kv.watch(request, request.bytesMax ? { ...sink, batch } : sink);
+    return watch;
+  });
+  t.deepEqual(await (await follow(restarted.configMaps, 1)).until(2), ["ADDED a@2", "ADDED b@3"]);
+  t.deepEqual(restarted.reads, [2, 3]);
 });
 
 test("a piece that is ahead of the cache repeats no event", async (t) => {
@@ -144,6 +166,27 @@ test("watchers that share a read all go on after the store's connection is lost"
     ["ADDED a@2", "ADDED b@3"],
     ["ADDED b@3"],
   ]);
+});
+
+test("a watcher of one value skips the ring's other events, also where the ring has dropped some", (t) => {
+  let reads = 0;
+  const read = (object: CachedObject) => {
+    reads++;
+    return object.name;
+  };
+  const ring = new EventRing(0);
+  const push = (sequence: number, atMs: number) => {
+    const object = new CachedObject("", `n${sequence % 500}`, sequence + 1, Buffer.alloc(0));
+    ring.push(new CacheEvent(sequence + 1, object.key, object, undefined, atMs), 0);
+  };
+  for (let sequence = 0; sequence < 1_100; sequence++) push(sequence, sequence < 50 ? 0 : 100_000);
+  const skip = (value: string, from: number) =>
+    ring.skipFor({ term: { id: "name", isLabel: false, value, read } }, from);
+  t.is(ring.first, 50);
+  // The last segment is not full yet.
+  t.deepEqual([skip("n7", 50), skip("n7", 508), skip("n60", 60), skip("none", 50)], [507, 1_007, 60, 1_024]);
+  t.is(reads, 1_024 - 50);
+  t.is(ring.skipFor({ key: "n400" }, 401), 900);
 });
 
 test("pieces are evicted oldest first beyond their bytes, and when nobody uses them", (t) => {

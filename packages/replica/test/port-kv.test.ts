@@ -176,6 +176,19 @@ test("a watcher whose thread does not keep up is dropped with SLOW_WATCHER, othe
   t.is((await kv.range({ key: bytes("k") })).kvs[0]!.version, 60);
 });
 
+test("a watch of history ends at its bytesMax, long before its client could cancel it", async (t) => {
+  const { local, kv } = await openSeam(t, { unackedBytesMax: 100_000 });
+  for (let i = 0; i < 60; i++) await local.put({ key: bytes("k"), value: Buffer.alloc(10_000) });
+  const revisions: number[] = [];
+  const error = await new Promise((closed) =>
+    kv.watch(
+      { key: bytes("k"), startRevision: 2, prevKv: true, bytesMax: 45_000 },
+      { batch: ({ revision }) => revisions.push(revision), closed },
+    ),
+  );
+  t.deepEqual([revisions, error], [[2, 3, 4], undefined]);
+});
+
 test("when the connection ends, calls and watches end with it", async (t) => {
   const { kv } = await openSeam(t, {}, (local) => {
     const wrapped: Kv = Object.create(local) as Kv;

@@ -5,6 +5,8 @@
  * BYTES_MAX). Older events are read from the store.
  */
 import type { CacheEvent } from "./cache-event.ts";
+import { EventIndex } from "./event-index.ts";
+import type { Scope } from "./wake-list.ts";
 
 const EVENTS_MIN = 100;
 const EVENTS_MAX = 102_400;
@@ -13,6 +15,8 @@ const BYTES_MAX = 64 << 20;
 const HISTORY_MS = 75_000;
 /** Encoded frames are cached for the newest events only. */
 const FRAMES_CACHED = 1_024;
+/** Events are indexed in segments of so many sequence numbers, once a segment is full. */
+const SEGMENT_EVENTS = 128;
 
 /** The recent changes of one resource. */
 export class EventRing {
@@ -20,6 +24,8 @@ export class EventRing {
   #head = 0;
   #firstSequence = 0;
   #bytes = 0;
+  /** By the sequence number at which their segment starts. */
+  readonly #indexes = new Map<number, EventIndex>();
   /** Every change after this revision is in the ring. */
   #completeSince: number;
 
@@ -70,6 +76,30 @@ export class EventRing {
     return this.#firstSequence + low - this.#head;
   }
 
+  /** The first sequence number from `sequence` on whose event may concern a scope; `end` at most. */
+  skipFor(scope: Scope, sequence: number): number {
+    if (scope.key === undefined && !scope.term) return sequence;
+    let from = sequence;
+    for (let start = from - (from % SEGMENT_EVENTS); start + SEGMENT_EVENTS <= this.end; start = from) {
+      const positions = this.#indexAt(start).positionsFor(scope);
+      if (!positions) break;
+      for (const position of positions) if (start + position >= from) return start + position;
+      from = start + SEGMENT_EVENTS;
+    }
+    return from;
+  }
+
+  #indexAt(start: number): EventIndex {
+    let index = this.#indexes.get(start);
+    if (!index) {
+      const eventAt = (_: unknown, position: number) =>
+        start + position < this.#firstSequence ? undefined : this.at(start + position);
+      index = new EventIndex(() => Array.from({ length: SEGMENT_EVENTS }, eventAt));
+      this.#indexes.set(start, index);
+    }
+    return index;
+  }
+
   #isOver(nowMs: number, bytesMax: number): boolean {
     const count = this.#events.length - this.#head;
     if (count <= EVENTS_MIN) return false;
@@ -82,7 +112,8 @@ export class EventRing {
     this.#completeSince = event.revision;
     this.#bytes -= event.bytes;
     this.#events[this.#head++] = undefined;
-    this.#firstSequence++;
+    if (++this.#firstSequence % SEGMENT_EVENTS === 0)
+      this.#indexes.delete(this.#firstSequence - SEGMENT_EVENTS);
     if (this.#head > 1_024 && this.#head * 2 > this.#events.length) {
       this.#events = this.#events.slice(this.#head);
       this.#head = 0;

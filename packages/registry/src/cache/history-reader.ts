@@ -67,7 +67,7 @@ export class HistoryReader {
     this.#isReading = false;
   }
 
-  /** Safety: a piece ends at the feed's revision at most, or its watchers would meet its end in the ring again. */
+  /** Safety: a piece never passes the feed's revision, or the ring would repeat its last events. */
   async #read(since: number): Promise<HistoryPiece> {
     const { kv, cache, clock, feed } = this.#source;
     const { history } = cache;

@@ -187,6 +187,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     const ring = this.#ring!;
     const from = this.#sequence;
     while (this.#sequence < ring.end && !this.#failure) {
+      // The ring's last event is always seen, for its revision.
+      this.#sequence = Math.min(ring.skipFor(this.#options.scope, this.#sequence), ring.end - 1);
       const event = ring.at(this.#sequence);
       if (into.length >= end && event.revision !== this.#revision) break;
       this.#sequence++;

@@ -3,14 +3,14 @@
  * its own pods, not all. An index is built by the first list that can use it, follows every change, and is
  * dropped when lists stop using it. It only narrows the candidates: the selector still decides.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { afterTimeSlice } from "../time-slice.ts";
 import type { CacheEvent } from "./cache-event.ts";
 import type { CachedObject } from "./cached-object.ts";
 import { ObjectTree } from "./object-tree.ts";
 
 /** Bound: indexes of one resource. Lists by further labels scan. */
 const LABEL_INDEXES_MAX = 8;
-/** Bound: objects that are indexed in one turn of the event loop. */
+/** Bound: objects that are indexed between two looks at the time slice. */
 const SLICE_OBJECTS = 512;
 
 /** The object has no such label, so no equality selects it. */
@@ -64,7 +64,7 @@ class ObjectIndex {
         return left >= 0;
       });
       if (this.isBuilt) return;
-      await nextTurn();
+      await afterTimeSlice();
     }
   }
 

@@ -2,8 +2,8 @@
  * Changes that the ring no longer holds, read from the store's history: a watch from the past that is
  * cancelled as soon as a piece is full.
  */
-import { prefixEnd } from "@quorate/base";
-import { type Change, type KeyValue, type Kv, kvError, type Watch } from "@quorate/mvcc";
+import { CodedError, prefixEnd } from "@quorate/base";
+import type { Change, KeyValue, Kv, Watch } from "@quorate/mvcc";
 import { CacheEvent } from "./cache-event.ts";
 import type { CachedObject } from "./cached-object.ts";
 import { HistoryPiece } from "./history-piece.ts";
@@ -25,6 +25,7 @@ export function readHistory(
 ): Promise<HistoryPiece> {
   return new Promise((resolve, reject) => {
     const piece = new PieceBuilder(cache);
+    let reached = since;
     let isDone = false;
     const watch: Watch = kv.watch(
       {
@@ -32,22 +33,25 @@ export function readHistory(
         rangeEnd: prefixEnd(Buffer.from(cache.prefix)),
         startRevision: since + 1,
         prevKv: true,
+        bytesMax: PIECE_BYTES,
       },
       {
         batch: ({ changes, revision }) => {
           if (isDone) return;
           const lacking = changes.find(lacksPrevious);
           if (!lacking) for (const change of changes) if (change.kv.modRevision <= until) piece.add(change);
+          reached = Math.max(reached, Math.min(revision, until));
           if (!lacking && changes.length > 0 && revision < until && !piece.isFull) return;
           isDone = true;
           watch.cancel();
-          if (lacking) reject(kvError("COMPACTED", { details: { compactRevision: lacking.kv.modRevision } }));
-          else resolve(piece.finish(since, Math.max(since, Math.min(revision, until))));
+          if (lacking) reject(compactedAt(lacking.kv.modRevision));
+          else resolve(piece.finish(since, reached));
         },
         closed: (error) => {
           if (isDone) return;
           isDone = true;
-          reject(error ?? new Error("the store ended the watch"));
+          if (!error && reached > since) resolve(piece.finish(since, reached));
+          else reject(error ?? new Error("the store ended the watch"));
         },
       },
     );
@@ -59,6 +63,11 @@ export function readHistory(
 /** The store still delivers the change at its compact revision, but not the state before it. */
 function lacksPrevious({ type, kv, prevKv }: Change): boolean {
   return !prevKv && (type === "delete" || kv.createRevision !== kv.modRevision);
+}
+
+function compactedAt(compactRevision: number): Error {
+  const message = `the state before revision ${compactRevision} has been compacted`;
+  return new CodedError("COMPACTED", message, { details: { compactRevision } });
 }
 
 class PieceBuilder {

@@ -167,12 +167,21 @@ class KvPortServer {
 
   #watch(id: number, body: ByteReader): void {
     try {
-      const watch = this.#kv.watch(readWatch(body), {
+      const request = readWatch(body);
+      let bytesLeft = request.bytesMax;
+      const watch = this.#kv.watch(request, {
         batch: (batch) => {
           if (!this.#watches.has(id)) return;
           if (this.#options.sharesBatches) this.#outbox.addEncoded(RESPONSE.batch, id, encodedBatch(batch));
           else this.#outbox.add(RESPONSE.batch, id, (w) => writeWatchBatch(w, batch));
           this.#checkBacklog();
+          if (bytesLeft === undefined) return;
+          for (const { kv, prevKv } of batch.changes)
+            bytesLeft -= kv.value.length + (prevKv?.value.length ?? 0);
+          if (bytesLeft > 0) return;
+          // The cancellation of a busy client would come megabytes later.
+          this.#watchClosed(id, undefined);
+          watch.cancel();
         },
         closed: (error) => this.#watchClosed(id, error),
       });

@@ -41,7 +41,7 @@ const RANGE = {
   bounds: 128,
 } as const;
 const PUT = { lease: 1, prevKv: 2, ignoreValue: 4, ignoreLease: 8 } as const;
-const WATCH = { start: 2, prevKv: 4, noPut: 8, noDelete: 16, progressNotify: 32 } as const;
+const WATCH = { start: 2, prevKv: 4, noPut: 8, noDelete: 16, progressNotify: 32, bytesMax: 64 } as const;
 
 /** Writes a range request. */
 export function writeRange(w: ByteWriter, request: RangeRequest): void {
@@ -250,11 +250,13 @@ export function writeWatch(w: ByteWriter, request: WatchRequest): void {
       (request.prevKv ? WATCH.prevKv : 0) |
       (request.noPut ? WATCH.noPut : 0) |
       (request.noDelete ? WATCH.noDelete : 0) |
-      (request.progressNotify ? WATCH.progressNotify : 0),
+      (request.progressNotify ? WATCH.progressNotify : 0) |
+      (request.bytesMax ? WATCH.bytesMax : 0),
   );
   w.bytes(request.key);
   if (request.rangeEnd) w.bytes(request.rangeEnd);
   if (request.startRevision) w.integer(request.startRevision);
+  if (request.bytesMax) w.integer(request.bytesMax);
 }
 
 /** Reads a watch request; throws MALFORMED_FRAME on anything else. */
@@ -268,5 +270,6 @@ export function readWatch(r: ByteReader): WatchRequest {
     ...(flags & WATCH.noPut ? { noPut: true } : undefined),
     ...(flags & WATCH.noDelete ? { noDelete: true } : undefined),
     ...(flags & WATCH.progressNotify ? { progressNotify: true } : undefined),
+    ...(flags & WATCH.bytesMax ? { bytesMax: r.integer() } : undefined),
   };
 }
