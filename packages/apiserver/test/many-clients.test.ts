@@ -1,11 +1,13 @@
 import { once } from "node:events";
+import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { TLSSocket } from "node:tls";
+import { connect as connectTls, TLSSocket } from "node:tls";
 import { ManualClock } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
 import test from "ava";
+import { deferHandshakes } from "../src/connection/defer-handshakes.ts";
 import { dropAlpnOffer } from "../src/connection/drop-alpn-offer.ts";
 import { ExtraAcceptors } from "../src/connection/extra-acceptors.ts";
 import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
@@ -97,6 +99,56 @@ test("while connections queue, lists and watches wait, and then start a few at a
   clock.advance(2_000);
   send("GET", "/later?watch=1");
   t.is(served.at(-1), "/later?watch=1");
+});
+
+test("while connections queue, only completed handshakes let more watches start", async (t) => {
+  const clock = new ManualClock();
+  let served = 0;
+  const burst = new ReconnectBurst(() => served++, clock, { isHeldBack: false });
+  const turn = async (accepted: number, secured: number) => {
+    served = 0;
+    for (let i = 0; i < accepted; i++) burst.accepted();
+    for (let i = 0; i < secured; i++) burst.secured();
+    await new Promise(setImmediate);
+    return served;
+  };
+  await turn(16, 0);
+  for (let i = 0; i < 100; i++)
+    burst.request({ method: "GET", url: "/a?watch=1", sink: {} } as RequestStream);
+  clock.advance(2_000);
+  t.deepEqual([await turn(16, 0), await turn(16, 5)], [2, 10]);
+});
+
+test("a client that gave up before it was accepted costs no handshake", async (t) => {
+  const { cert, key } = await issueCa("serving");
+  let hellos = 0;
+  const SNICallback = (_name: string, done: (error: null) => void) => {
+    hellos++;
+    done(null);
+  };
+  const server = createHttpsServer({ cert, key, SNICallback });
+  deferHandshakes(server, () => true, 10_000);
+  // The test's accept queue.
+  const queue = createServer({ pauseOnConnect: true, allowHalfOpen: true });
+  await once(queue.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => queue.close());
+  const { port } = queue.address() as AddressInfo;
+  const dial = () => connectTls({ port, host: "127.0.0.1", servername: "a", rejectUnauthorized: false });
+
+  const impatient = dial();
+  const [[abandoned]] = await Promise.all([once(queue, "connection"), once(impatient, "connect")]);
+  await new Promise(setImmediate);
+  await once(impatient.destroy(), "close");
+  server.emit("connection", abandoned);
+  await once(abandoned, "close");
+  t.true(abandoned.bytesRead > 0);
+  t.is(hellos, 0);
+
+  const patient = dial();
+  server.emit("connection", (await once(queue, "connection"))[0]);
+  await once(patient, "secureConnect");
+  patient.destroy();
+  t.is(hellos, 1);
 });
 
 test("extra acceptors take 16 connections in one turn, and leave the port when closed", async (t) => {

@@ -14,7 +14,7 @@ const BURST_CONNECTIONS = 8;
 const DELAY_MS = 2_000;
 /** Bound: requests that were put off and start in one turn. */
 const STARTED_MAX = 32;
-/** The same while connections queue, for each one that the turn has accepted. */
+/** The same while connections queue, for each handshake that the turn has completed, or for one. */
 const STARTED_PER_CONNECTION = 2;
 /** The lists of a burst arrive after its handshakes: for this long they still start STARTED_MAX at a time. */
 const AFTERMATH_MS = 2_000;
@@ -35,6 +35,7 @@ export class ReconnectBurst {
   #started = 0;
   #inARow = 0;
   #accepted = 0;
+  #secured = 0;
   /** 0 unless a burst is under way or has just ended. */
   #pacedUntilMs = 0;
   #isScheduled = false;
@@ -56,6 +57,11 @@ export class ReconnectBurst {
     this.#schedule();
   }
 
+  /** A connection has completed its handshake. */
+  secured(): void {
+    if (this.#isScheduled) this.#secured++;
+  }
+
   /** Serves the request, now or later. */
   readonly request = (request: RequestStream): void => {
     if (this.#pacedUntilMs > 0 && this.#clock.now() >= this.#pacedUntilMs) this.#pacedUntilMs = 0;
@@ -73,15 +79,16 @@ export class ReconnectBurst {
 
   readonly #onTurnEnd = (): void => {
     this.#isScheduled = false;
-    const accepted = this.#accepted;
+    const [accepted, secured] = [this.#accepted, this.#secured];
     this.#accepted = 0;
+    this.#secured = 0;
     // Several connections in one turn tell as much as several turns with one each.
     this.#inARow = accepted > 0 ? this.#inARow + accepted : 0;
     const isCrowded = this.#inARow >= BURST_CONNECTIONS;
     this.#lane.isHeldBack = isCrowded;
     if (isCrowded) this.#pacedUntilMs = this.#clock.now() + AFTERMATH_MS;
     const dueMs = isCrowded ? this.#clock.now() : Number.POSITIVE_INFINITY;
-    let left = isCrowded ? STARTED_PER_CONNECTION * accepted : STARTED_MAX;
+    let left = isCrowded ? STARTED_PER_CONNECTION * Math.max(1, secured) : STARTED_MAX;
     while (left > 0 && this.#started < this.#delayed.length) {
       const { request, untilMs } = this.#delayed[this.#started]!;
       if (untilMs > dueMs) break;

@@ -28,6 +28,7 @@ import {
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Limits } from "../limits.ts";
 import type { ConnectionTimes } from "./connection-times.ts";
+import { deferHandshakes } from "./defer-handshakes.ts";
 import { dropAlpnOffer } from "./drop-alpn-offer.ts";
 import { ExtraAcceptors } from "./extra-acceptors.ts";
 import { gatherRequests } from "./gather-requests.ts";
@@ -35,7 +36,6 @@ import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import { ReconnectBurst } from "./reconnect-burst.ts";
 import type { ServingRules } from "./serving-rules.ts";
-import { useSmallReadBuffers } from "./small-read-buffers.ts";
 import { StalledClients } from "./stalled-clients.ts";
 
 /** Called for each request of either protocol. */
@@ -112,7 +112,7 @@ export class SecureListener {
     this.#server = server;
     this.#acceptors = new ExtraAcceptors(server, BACKLOG, warn);
     const isCrowded = () => this.#sockets.size >= limits.largeReadBuffersMax;
-    useSmallReadBuffers(server, isCrowded, limits.handshakeTimeoutMs);
+    deferHandshakes(server, isCrowded, limits.handshakeTimeoutMs);
     keepChains(server);
     trustIntermediates(server);
     server.on("checkContinue", (request, response) => serveHttp1(request, response, true));
@@ -131,6 +131,7 @@ export class SecureListener {
     server.removeAllListeners("secureConnection");
     server.on("secureConnection", (socket: TLSSocket) => {
       times?.secured(socket);
+      burst.secured();
       dropAlpnOffer(socket);
       if (socket.alpnProtocol === "h2") {
         const connection = new H2Connection(socket, this.#http2);
