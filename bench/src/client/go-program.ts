@@ -33,7 +33,17 @@ export class GoProgram<Order, Answer> {
     return { ...JSON.parse(line.value), cpuMs: usageOf(pids).cpuMs - before };
   }
 
+  /** Runs `work` while the program is suspended, and so takes no CPU. */
+  async suspended<T>(work: () => Promise<T>): Promise<T> {
+    this.#child.kill("SIGSTOP");
+    try {
+      return await work();
+    } finally {
+      this.#child.kill("SIGCONT");
+    }
+  }
+
   close(): void {
-    this.#child.kill();
+    this.#child.kill("SIGKILL");
   }
 }

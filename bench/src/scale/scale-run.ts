@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { GoProgram } from "../client/go-program.ts";
 import { descendants } from "../process-tree.ts";
 import type { Target } from "../target.ts";
+import { type Certificates, makeCertificates } from "../targets/certificates.ts";
 import { startQuorate } from "../targets/quorate-target.ts";
 import { buildReferences } from "../targets/reference-binaries.ts";
 import { startReference } from "../targets/reference-target.ts";
@@ -59,6 +60,7 @@ export class ScaleRun {
   readonly #cleanups: (() => unknown)[] = [];
   #closing = Promise.resolve();
   #profiler: ThreadProfiler | undefined;
+  readonly #certificates = new Map<string, Certificates>();
 
   constructor(options: ScaleOptions, program: string, note: (line: string) => void) {
     this.options = options;
@@ -77,7 +79,7 @@ export class ScaleRun {
       members,
       extraArgs: [...ACCESS_ARGS, ...args, ...this.options.memberArgs],
       ...(this.#profiler && { environment: this.#profiler.environment }),
-      ...(directory !== undefined && { directory }),
+      ...(directory !== undefined && { directory, certificates: await this.#certificatesIn(directory) }),
     });
     this.#cleanups.push(target.stop);
     return target;
@@ -143,9 +145,13 @@ export class ScaleRun {
     return client;
   }
 
-  /** Pod changes, lease renewals, node status and, unless `listSeconds` is 0, full lists, for --seconds. */
-  steady(client: ScaleClient, listSeconds = this.options.listSeconds): Promise<SteadyResult> {
-    const { seconds, rate } = this.options;
+  /** Pod changes, lease renewals, node status and, unless `listSeconds` is 0, full lists. */
+  steady(
+    client: ScaleClient,
+    listSeconds = this.options.listSeconds,
+    seconds = this.options.seconds,
+  ): Promise<SteadyResult> {
+    const { rate } = this.options;
     return client.run({ work: "steady", seconds, rate, listSeconds }) as Promise<SteadyResult>;
   }
 
@@ -166,6 +172,12 @@ export class ScaleRun {
       while (this.#cleanups.length > 0) await this.#cleanups.pop()!();
     });
     return this.#closing;
+  }
+
+  async #certificatesIn(directory: string): Promise<Certificates> {
+    const certificates = this.#certificates.get(directory) ?? (await makeCertificates(directory));
+    this.#certificates.set(directory, certificates);
+    return certificates;
   }
 
   async #temporaryDirectory(): Promise<string> {

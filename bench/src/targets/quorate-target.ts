@@ -69,6 +69,8 @@ export interface QuorateOptions {
    * place.
    */
   readonly directory?: string;
+  /** Those of an earlier start in `directory`, whose clients then go on; default: new ones. */
+  readonly certificates?: Certificates;
 }
 
 function startMembers(options: QuorateOptions, directory: string, files: Certificates, base: number) {
@@ -118,7 +120,7 @@ export async function startQuorate(options: QuorateOptions): Promise<Target> {
     if (own) await rm(directory, { recursive: true, force: true });
   };
   try {
-    const files = await makeCertificates(directory);
+    const files = options.certificates ?? (await makeCertificates(directory));
     const base = await basePortOf(directory, options.members);
     const started = performance.now();
     const cluster = startMembers(options, directory, files, base);

@@ -80,7 +80,8 @@ func (c *client) endpoint() int {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	for began := time.Now(); !c.connected; {
-		response, err := c.http.Get(c.endpoints[c.at] + "/version")
+		// APF exempts this path, so a lease renewal does not wait in the queue of its kubelet's watches.
+		response, err := c.http.Get(c.endpoints[c.at] + "/livez")
 		if err == nil {
 			response.Body.Close()
 			c.connected = true
