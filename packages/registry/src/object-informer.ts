@@ -30,6 +30,8 @@ export interface InformerOptions {
    * watch keeps failing. Not for callers that need every object, such as authorization and admission.
    */
   readonly skipsUnreadable?: boolean;
+  /** See WatchOptions. */
+  readonly asStored?: boolean;
 }
 
 /** Bound: events handled between two looks at the time slice. */
@@ -102,18 +104,23 @@ export class ObjectInformer {
    * Resolves once everything in the cache has been delivered, including the initial objects, or on `stop`.
    */
   untilCaughtUp(): Promise<void> {
+    // Safety: a change may be in the cache some turns before its watchers are woken.
+    if (this.#isCaughtUp) this.pull();
     if (this.#isCaughtUp || this.#stopped || this.#isSkipped) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   /**
    * Delivers the cache's pending changes synchronously, for callers that must not decide on stale state. Very
-   * cheap if there are none.
+   * cheap if there are none. It can't deliver those that wait for history or a conversion webhook.
    */
   pull(): void {
     const watch = this.#watch;
     if (!watch || this.#isPulling) return;
-    while (this.#drain(watch, this.#run) && !this.#isCaughtUp);
+    for (let revision = Number.NaN; ; revision = watch.revision) {
+      const count = this.#drain(watch, this.#run);
+      if (count === undefined || this.#isCaughtUp || (count === 0 && watch.revision === revision)) return;
+    }
   }
 
   get #isSkipped(): boolean {
@@ -130,7 +137,7 @@ export class ObjectInformer {
   }
 
   async #open(run: number): Promise<void> {
-    const { store, fieldSelector, skipsUnreadable, log } = this.#options;
+    const { store, fieldSelector, skipsUnreadable, asStored, log } = this.#options;
     const { resource } = store.resource;
     const onUnreadable = (error: unknown) =>
       log("warn", "a controller skips an object that can't be read", { resource, why: messageOf(error) });
@@ -141,6 +148,7 @@ export class ObjectInformer {
         resourceVersion: "0",
         allowBookmarks: false,
         fieldSelector,
+        asStored,
         onUnreadable: skipsUnreadable ? onUnreadable : undefined,
       });
       if (this.#isOver(run)) {
@@ -160,8 +168,10 @@ export class ObjectInformer {
   #pump(watch: ObjectWatch, run: number): void {
     const pumpOn = () => this.#pump(watch, run);
     // By time, not a batch a turn: a busy server has few turns, and kubelets wait for the Node authorizer.
-    while (!this.#isOver(run) && this.#drain(watch, run)) {
-      if (this.#isCaughtUp) {
+    while (!this.#isOver(run) && this.#watch === watch) {
+      const count = this.#drain(watch, run);
+      if (count === undefined) return;
+      if (count < BATCH_MAX) {
         watch.onReady(pumpOn);
         return;
       }
@@ -173,21 +183,21 @@ export class ObjectInformer {
     }
   }
 
-  /** Delivers one batch; false where the watch has ended. */
-  #drain(watch: ObjectWatch, run: number): boolean {
+  /** Delivers one batch and returns its size; undefined where the watch has ended. */
+  #drain(watch: ObjectWatch, run: number): number | undefined {
     const events: WatchEvent[] = [];
     const count = watch.next(events, BATCH_MAX);
     if (count > 0) {
       this.#isPulling = true;
       try {
-        if (!this.#deliver(events, watch, run)) return false;
+        if (!this.#deliver(events, watch, run)) return undefined;
       } finally {
         this.#isPulling = false;
       }
     }
-    this.#isCaughtUp = count < BATCH_MAX;
+    this.#isCaughtUp = count < BATCH_MAX && !watch.isBehind;
     if (this.#isCaughtUp) this.#release();
-    return true;
+    return count;
   }
 
   #deliver(events: readonly WatchEvent[], watch: ObjectWatch, run: number): boolean {

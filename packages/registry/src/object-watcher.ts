@@ -31,6 +31,9 @@ export class ObjectWatcher {
   readonly #cursors = new Map<ObjectCursor, Scope | undefined>();
   /** The newest bookmark, shared by watchers that request one at the same revision. */
   #bookmark: WatchEvent | undefined;
+  #opening = 0;
+  /** Why the resource is no longer served. */
+  #failure: unknown;
 
   constructor(base: ResourceBase, resource: ResourceTable, kind: Kind) {
     this.#base = base;
@@ -43,29 +46,34 @@ export class ObjectWatcher {
     return this.#base.cache.prefix;
   }
 
-  /** How many watches are open. */
+  /** How many watches are open or opening. */
   get size(): number {
-    return this.#cursors.size;
+    return this.#cursors.size + this.#opening;
   }
 
   async watch(options: WatchOptions): Promise<ObjectWatch> {
     const selection = selectionOf(this.#resource, this.#kind, options);
     let start: CursorStart;
     let failure: unknown;
+    this.#opening++;
     try {
       start = await this.#start(options, selection);
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       failure = error;
       start = { revision: this.#base.feed.revision };
+    } finally {
+      this.#opening--;
     }
+    failure ??= this.#failure;
     const cursor = this.#open(start, selection, options);
     if (failure) cursor.fail(failure);
     return cursor;
   }
 
-  /** Ends all watches with an ERROR event. */
+  /** Ends all watches with an ERROR event, also those that open later. */
   fail(error: unknown): void {
+    this.#failure = error;
     for (const cursor of this.#cursors.keys()) cursor.fail(error);
   }
 

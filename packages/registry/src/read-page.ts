@@ -2,14 +2,14 @@
  * Pagination: reads one page of a list. Selectors may have to inspect every object of a large resource: that
  * runs in slices, on a snapshot, so that it does not block the event loop.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { encodeContinue } from "@quorate/object";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ObjectTree } from "./cache/object-tree.ts";
 import type { ListResult } from "./resource-store.ts";
 import type { Selection } from "./selection.ts";
+import { afterTimeSlice } from "./time-slice.ts";
 
-/** Bound: objects that a selector checks in one turn of the event loop. */
+/** Bound: objects that a selector checks between two looks at the time slice. */
 const SLICE_OBJECTS = 1_024;
 /**
  * Bound: objects that are converted, perhaps by a webhook, before it is known whether the page needs them.
@@ -45,7 +45,7 @@ export async function readPage(view: ListView, selection: Selection): Promise<Ca
   else if (!page.read(view.candidates ?? view.tree, view.start, SLICE_OBJECTS)) {
     // Safety: the state may be the live one, which changes between the slices.
     const { tree, candidates = tree } = snapshotOf(view);
-    do await nextTurn();
+    do await afterTimeSlice();
     while (!page.read(candidates, `${page.position}\0`, SLICE_OBJECTS));
     return page.result(tree, view.revision);
   }
@@ -63,7 +63,7 @@ export async function readShownPage(
 ): Promise<CachedPage> {
   const state = snapshotOf(view);
   const page = new Page(selection, view.limit);
-  for (let { start } = view; ; await nextTurn()) {
+  for (let { start } = view; ; await afterTimeSlice()) {
     const slice = await readPage({ ...state, start, limit: SHOWN_OBJECTS }, selection);
     const shown = await show(slice.items);
     const isFull = slice.items.some((object, at) => selection.selectsShown!(shown[at]!) && page.add(object));

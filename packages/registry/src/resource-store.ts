@@ -56,6 +56,11 @@ export interface WatchOptions extends ReadPoint {
    * object ends the watch with an ERROR event, as it does for clients.
    */
   readonly onUnreadable?: ((error: unknown) => void) | undefined;
+  /**
+   * Custom resources come in the version that they are stored in, so no conversion webhook is called. For
+   * watchers that read and select by metadata alone.
+   */
+  readonly asStored?: boolean | undefined;
 }
 
 /** The types of watch events on the wire. */
@@ -88,6 +93,11 @@ export interface ObjectWatch {
   readonly revision: number;
   /** The next events are initial ones or come from the store's history: there may be very many. */
   readonly isReplaying?: boolean;
+  /**
+   * After a `next` that gave fewer than `max`: there are more events, which have yet to be read from the
+   * store, converted or scanned.
+   */
+  readonly isBehind?: boolean;
   close(): void;
 }
 

@@ -1,9 +1,11 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { ManualClock } from "@quorate/base";
 import { builtinSchema } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, parseFieldSelector } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
-import type { ConvertObjects, ListResult } from "../src/index.ts";
-import { context, openStores } from "./support/open-stores.ts";
+import { type ConvertObjects, type ListResult, ObjectInformer } from "../src/index.ts";
+import { configMap, context, openStores } from "./support/open-stores.ts";
 import { WatchReader } from "./support/watch-reader.ts";
 
 const NAMES = { plural: "dials", singular: "dial", kind: "Dial", listKind: "DialList" };
@@ -221,4 +223,58 @@ resourceStoreContract<ExecutionContext>({
   name: "a version that is not the stored one",
   test,
   open: async (t) => (await open(t, definition([version("v1", {}, true), version("v2", {})]))).dials("v2"),
+});
+
+const removeDefinition = async ({ crds, stores }: Awaited<ReturnType<typeof open>>) => {
+  await crds.delete("", "dials.example.com", {}, context(""));
+  const release = (crd?: KubernetesObject) => ({ ...crd!, metadata: { ...crd!.metadata, finalizers: [] } });
+  await crds.update("", "dials.example.com", release, context(""));
+  await stores.latest();
+};
+
+test("a watcher gets the last deletions before the 404 of a deleted CRD", async (t) => {
+  const server = await open(t, definition([version("v1", {}, true)]));
+  const dials = server.dials("v1");
+  const { revision } = await dials.create(dial("v1", "one", {}), context("ns"));
+  const options = { namespace: "", allowBookmarks: false, resourceVersion: String(revision) };
+  const reader = new WatchReader(await dials.watch(options));
+  await dials.delete("ns", "one", {}, context("ns"));
+  await removeDefinition(server);
+  await nextTurn();
+  t.deepEqual(reader.take(), [`DELETED one@${revision + 1}`, "ERROR 404"]);
+});
+
+test("a watch that is opening while its CRD is deleted ends with a 404", async (t) => {
+  const server = await open(t, definition([version("v1", {}, true)]));
+  const dials = server.dials("v1");
+  const { revision } = await dials.list({ namespace: "" });
+  // It waits for the first revision after the CRD's removal.
+  const resourceVersion = String(revision + 3);
+  const opening = dials.watch({
+    namespace: "",
+    allowBookmarks: false,
+    sendInitialEvents: true,
+    resourceVersion,
+  });
+  await removeDefinition(server);
+  await server.stores.store("", "configmaps").create(configMap("a"), context("ns"));
+  t.deepEqual(new WatchReader(await opening).take(), ["ERROR 404"]);
+});
+
+test("an informer is not caught up while its objects wait for the conversion webhook", async (t) => {
+  const webhook = { clientConfig: { url: "https://a" }, conversionReviewVersions: ["v1"] };
+  const convert: ConvertObjects = async ({ objects, apiVersion }) => {
+    await new Promise((resolve) => setTimeout(resolve, 20));
+    return objects.map((object) => ({ ...object, apiVersion }));
+  };
+  const versions = [version("v1", {}, true), version("v2", {})];
+  const { dials } = await open(t, definition(versions, { strategy: "Webhook", webhook }), convert);
+  for (let i = 0; i < 250; i++) await dials("v1").create(dial("v1", `d${i}`, {}), context("ns"));
+  let seen = 0;
+  const options = { store: dials("v2"), clock: new ManualClock(), log() {} };
+  const informer = new ObjectInformer(options, { seen: () => seen++ });
+  informer.start();
+  await informer.untilCaughtUp();
+  informer.stop();
+  t.is(seen, 250);
 });

@@ -48,6 +48,7 @@ test("watchers that resume miss nothing, and share a few reads after a restart",
   const selections: Partial<WatchOptions>[] = [
     {},
     { namespace: "ns1" },
+    { namespace: "ns0", labelSelector: parseLabelSelector("node=1") },
     { namespace: "ns0", fieldSelector: parseFieldSelector("metadata.name=m3") },
     { fieldSelector: parseFieldSelector("metadata.name=m4") },
     ...["node=0", "node=1", "node=2,step!=1", "node!=0", "step=2"].map((text) => ({
@@ -66,6 +67,8 @@ test("watchers that resume miss nothing, and share a few reads after a restart",
       : put(configMaps, name, labels, namespace));
     for (const reader of live) reader.take();
   }
+  const nothing = await follow(configMaps, 1, { labelSelector: parseLabelSelector("absent") });
+  t.deepEqual([nothing.watch.next([], 64), nothing.watch.isBehind], [0, true], "one call scans only a part");
   const restarted = await restart(t, kv);
   // The first server has all changes in its ring.
   for (const store of [configMaps, restarted.configMaps]) {
@@ -83,6 +86,16 @@ test("watchers that resume miss nothing, and share a few reads after a restart",
     );
   }
   t.true(restarted.reads.length >= 3 && restarted.reads.length <= 6, `reads from ${restarted.reads}`);
+});
+
+test("a watch that is ended within a piece gets the rest of it, then the error", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  for (const name of ["a", "b"]) await put(configMaps, name);
+  const restarted = await restart(t, kv);
+  const reader = await follow(restarted.configMaps, 1);
+  await reader.until(1, 1);
+  await restarted.stores.close();
+  t.deepEqual(reader.take(), ["ADDED a@2", "ADDED b@3", "ERROR 503"]);
 });
 
 test("a piece ends where the store ends its watch early", async (t) => {
@@ -181,12 +194,13 @@ test("a watcher of one value skips the ring's other events, also where the ring 
   };
   for (let sequence = 0; sequence < 1_100; sequence++) push(sequence, sequence < 50 ? 0 : 100_000);
   const skip = (value: string, from: number) =>
-    ring.skipFor({ term: { id: "name", isLabel: false, value, read } }, from);
+    ring.skipFor({ term: { id: "name", isLabel: false, value, read } }, from, 1_099);
   t.is(ring.first, 50);
   // The last segment is not full yet.
   t.deepEqual([skip("n7", 50), skip("n7", 508), skip("n60", 60), skip("none", 50)], [507, 1_007, 60, 1_024]);
   t.is(reads, 1_024 - 50);
-  t.is(ring.skipFor({ key: "n400" }, 401), 900);
+  t.is(ring.skipFor({ key: "n400" }, 401, 1_099), 900);
+  t.is(ring.skipFor({ key: "n400" }, 401, 700), 700);
 });
 
 test("pieces are evicted oldest first beyond their bytes, and when nobody uses them", (t) => {

@@ -11,6 +11,9 @@ export function laggingWatch(watch: ObjectWatch, clock: Clock, lagMs: () => numb
     get isReplaying() {
       return watch.isReplaying === true;
     },
+    get isBehind() {
+      return watch.isBehind === true;
+    },
     next: (into, max) => watch.next(into, max),
     onReady: (callback) =>
       watch.onReady(() => {

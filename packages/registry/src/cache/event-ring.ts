@@ -76,17 +76,19 @@ export class EventRing {
     return this.#firstSequence + low - this.#head;
   }
 
-  /** The first sequence number from `sequence` on whose event may concern a scope; `end` at most. */
-  skipFor(scope: Scope, sequence: number): number {
-    if (scope.key === undefined && !scope.term) return sequence;
+  /** The first sequence number from `sequence` on whose event may concern a scope; `last` at most. */
+  skipFor(scope: Scope, sequence: number, last: number): number {
+    if (scope.key === undefined && !scope.term && !scope.namespace) return sequence;
     let from = sequence;
-    for (let start = from - (from % SEGMENT_EVENTS); start + SEGMENT_EVENTS <= this.end; start = from) {
+    for (let start = from - (from % SEGMENT_EVENTS); from < last; start = from) {
+      if (start + SEGMENT_EVENTS > this.end) break;
       const positions = this.#indexAt(start).positionsFor(scope);
       if (!positions) break;
-      for (const position of positions) if (start + position >= from) return start + position;
-      from = start + SEGMENT_EVENTS;
+      const position = positions.find((one) => start + one >= from);
+      from = start + (position ?? SEGMENT_EVENTS);
+      if (position !== undefined) break;
     }
-    return from;
+    return Math.min(from, last);
   }
 
   #indexAt(start: number): EventIndex {

@@ -7,7 +7,7 @@ import type { Scope } from "./wake-list.ts";
 export class HistoryPiece {
   readonly since: number;
   readonly revision: number;
-  /** Of the objects that only this piece holds. */
+  /** Of the values as they were read: about what its objects and their cached frames take. */
   readonly bytes: number;
   usedMs = 0;
   readonly #events: readonly CacheEvent[];

@@ -7,6 +7,7 @@
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
 import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
+import { afterTimeSlice } from "../time-slice.ts";
 import { type CacheEvent, InitialEvent, TypedEvent } from "./cache-event.ts";
 import type { CachedObject } from "./cached-object.ts";
 import type { EventRing } from "./event-ring.ts";
@@ -40,6 +41,10 @@ export interface CursorStart {
 }
 
 const NO_EVENTS: readonly CacheEvent[] = [];
+/** Bound: how far one `next` goes through the ring, however few events match. */
+const SCANNED_MAX = 2_048;
+/** The sequence number of a failure before which nothing more is delivered. */
+const AT_ONCE = -1;
 
 /** One watcher's position. */
 export class ObjectCursor implements ObjectWatch, Waiter {
@@ -60,8 +65,11 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   /** The ring has dropped events that this cursor had not read yet. */
   #wasOvertaken = false;
   #bookmarkDue = false;
+  /** The last `next` stopped at SCANNED_MAX. */
+  #isCutShort = false;
   #isOver = false;
-  #failure: KubernetesObject | undefined;
+  /** The Status of the last event, and the sequence number before which the ring is still delivered. */
+  #failure: { readonly status: KubernetesObject; readonly sequence: number } | undefined;
 
   constructor(start: CursorStart, options: CursorOptions) {
     this.#options = options;
@@ -79,8 +87,13 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return this.#initial !== undefined || this.#pastAt < this.#past.length;
   }
 
+  get isBehind(): boolean {
+    return this.#isReading || this.#isCutShort;
+  }
+
   next(into: WatchEvent[], max: number): number {
     if (this.#isOver) return 0;
+    this.#isCutShort = false;
     const before = into.length;
     this.#takeInitial(into, before + max);
     while (into.length - before < max && this.#take(into, before + max));
@@ -91,7 +104,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (this.#isOver) return;
     this.#ready = callback;
     const { cache, scope } = this.#options;
-    if (this.#hasMore()) setImmediate(() => this.#call());
+    if (this.#isCutShort) void Promise.resolve(afterTimeSlice()).then(() => this.#call());
+    else if (this.#hasMore()) setImmediate(() => this.#call());
     else if (!this.#isReading) cache.waiting.add(this, scope);
   }
 
@@ -115,10 +129,10 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#call();
   }
 
-  /** Ends the watch with an ERROR event that holds the Status. */
+  /** Ends the watch with an ERROR event that holds the Status, after the events that it has at hand. */
   fail(error: unknown): void {
     if (this.#isOver) return;
-    this.#failure = statusObject(error);
+    this.#failure ??= { status: statusObject(error), sequence: this.#options.cache.ring.end };
     this.#leaveQueue();
     this.#call();
   }
@@ -150,16 +164,17 @@ export class ObjectCursor implements ObjectWatch, Waiter {
       this.#takePast(into, end);
       return true;
     }
+    const isInRing = this.#enterRing();
+    if (isInRing && this.#takeRing(into, end)) return !this.#isCutShort;
     if (this.#failure) {
       this.#isOver = true;
-      into.push(new TypedEvent("ERROR", 0, plainObject(this.#failure)));
+      into.push(new TypedEvent("ERROR", 0, plainObject(this.#failure.status)));
       return false;
     }
-    if (!this.#enterRing()) {
+    if (!isInRing) {
       this.#readOn();
       return false;
     }
-    if (this.#takeRing(into, end)) return true;
     if (!this.#bookmarkDue) return false;
     this.#bookmarkDue = false;
     this.#revision = Math.max(this.#revision, this.#options.feedRevision());
@@ -170,13 +185,12 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   #takePast(into: WatchEvent[], end: number): void {
     const past = this.#past;
     while (
-      this.#pastAt < past.length &&
-      !this.#failure &&
+      this.#pastAt < this.#past.length &&
       (into.length < end || past[this.#pastAt]!.revision === this.#revision)
     ) {
       this.#see(past[this.#pastAt++]!, into);
     }
-    if (this.#pastAt < past.length) return;
+    if (this.#pastAt < this.#past.length) return;
     this.#past = NO_EVENTS;
     this.#pastAt = 0;
     this.#revision = this.#pastRevision;
@@ -186,15 +200,25 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   #takeRing(into: WatchEvent[], end: number): boolean {
     const ring = this.#ring!;
     const from = this.#sequence;
-    while (this.#sequence < ring.end && !this.#failure) {
-      // The ring's last event is always seen, for its revision.
-      this.#sequence = Math.min(ring.skipFor(this.#options.scope, this.#sequence), ring.end - 1);
+    const scanEnd = from + SCANNED_MAX;
+    while (this.#sequence < this.#ringEnd) {
+      // The last event is always seen, for its revision.
+      const last = Math.min(scanEnd, this.#ringEnd) - 1;
+      if (this.#sequence < last) this.#sequence = ring.skipFor(this.#options.scope, this.#sequence, last);
       const event = ring.at(this.#sequence);
-      if (into.length >= end && event.revision !== this.#revision) break;
+      if (event.revision !== this.#revision) {
+        this.#isCutShort = this.#sequence >= scanEnd;
+        if (this.#isCutShort || into.length >= end) break;
+      }
       this.#sequence++;
       this.#see(event, into);
     }
     return this.#sequence > from;
+  }
+
+  get #ringEnd(): number {
+    const { end } = this.#ring!;
+    return this.#failure ? Math.min(end, this.#failure.sequence) : end;
   }
 
   #see(event: CacheEvent, into: WatchEvent[]): void {
@@ -203,7 +227,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#revision = Math.max(this.#revision, event.revision);
     if (!this.#inScope(event.key)) return;
     const seen = event.seenBy(this.#shows(event.previous), this.#shows(event.object));
-    if (seen && !this.#failure) into.push(seen);
+    if (seen && this.#failure?.sequence !== AT_ONCE) into.push(seen);
   }
 
   #shows(object: CachedObject | undefined): boolean {
@@ -225,7 +249,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   #failUnreadable(error: unknown): void {
     this.#initial = undefined;
     this.#past = NO_EVENTS;
-    this.#failure = statusObject(error);
+    this.#failure = { status: statusObject(error), sequence: AT_ONCE };
   }
 
   #inScope(key: string): boolean {
@@ -250,7 +274,9 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (this.#isReading) return;
     this.#isReading = true;
     this.#options.readHistory(this.#revision).then(
-      (piece) => {
+      async (piece) => {
+        // Cached pieces would follow each other without a turn of the event loop.
+        await afterTimeSlice();
         const { revision } = piece;
         const events = piece.eventsAfter(this.#revision, this.#options.scope);
         this.#past = events;

@@ -76,7 +76,6 @@ class PieceBuilder {
   /** The newest state of each key, which the key's next event shares. */
   readonly #newest = new Map<string, CachedObject | undefined>();
   #readBytes = 0;
-  #ownBytes = 0;
 
   constructor(cache: ResourceCache) {
     this.#cache = cache;
@@ -96,13 +95,10 @@ class PieceBuilder {
   }
 
   finish(since: number, revision: number): HistoryPiece {
-    return new HistoryPiece(since, revision, this.#events, this.#ownBytes);
+    return new HistoryPiece(since, revision, this.#events, this.#readBytes);
   }
 
   #objectOf(key: string, { modRevision, value }: KeyValue): CachedObject {
-    const cached = this.#cache.reusable(key, modRevision);
-    if (cached) return cached;
-    this.#ownBytes += value.length;
-    return this.#cache.objectOf(key, modRevision, value);
+    return this.#cache.known(key, modRevision, value);
   }
 }

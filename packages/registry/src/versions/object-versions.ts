@@ -3,14 +3,14 @@
  * and converts those stored in another version. That happens once for each object revision, synchronously
  * unless a conversion webhook is needed. An object written under the same schema is served as stored.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { internalError, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { KindVersions, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { encodeStored, inStoredOrder } from "../cache/stored-bytes.ts";
+import { afterTimeSlice } from "../time-slice.ts";
 import type { ConvertObjects } from "./object-converter.ts";
 
-/** Bound: objects that are pruned and defaulted before yielding to the event loop. */
+/** Bound: objects that are pruned and defaulted between two looks at the time slice. */
 const FITTED_AT_ONCE = 64;
 /** Bound: objects in one ConversionReview. */
 const CONVERTED_AT_ONCE = 500;
@@ -74,7 +74,7 @@ export class ObjectVersions {
       const now = this.now(object);
       shown.push(now ?? object);
       if (now === undefined) waiting.push(i);
-      if (isNew && i % FITTED_AT_ONCE === FITTED_AT_ONCE - 1) await nextTurn();
+      if (isNew && i % FITTED_AT_ONCE === FITTED_AT_ONCE - 1) await afterTimeSlice();
     }
     for (let at = 0; at < waiting.length; at += CONVERTED_AT_ONCE) {
       const places = waiting.slice(at, at + CONVERTED_AT_ONCE);

@@ -56,6 +56,7 @@ export class VersionedStore extends GenericStore {
   }
 
   override async watch(options: WatchOptions): Promise<ObjectWatch> {
+    if (options.asStored) return super.watch(options);
     const selects = shownPredicate(this.#kind, options.fieldSelector);
     return new VersionedWatch(await super.watch(options), this.#watched, selects);
   }

@@ -19,6 +19,8 @@ export class VersionedWatch implements ObjectWatch {
   /** Events read from the underlying watch and held back because one of them awaits conversion. */
   #held: WatchEvent[] = [];
   #isProbing = false;
+  /** The last `next` gave held or selected events, so their number says nothing of the watch below. */
+  #isThinned = false;
   #ready: (() => void) | undefined;
 
   /** `selects` is applied to converted objects. */
@@ -32,6 +34,10 @@ export class VersionedWatch implements ObjectWatch {
     return this.#watch.isReplaying === true;
   }
 
+  get isBehind(): boolean {
+    return this.#isProbing || this.#isThinned || this.#watch.isBehind === true;
+  }
+
   get revision(): number {
     return this.#watch.revision;
   }
@@ -39,7 +45,7 @@ export class VersionedWatch implements ObjectWatch {
   next(into: WatchEvent[], max: number): number {
     if (this.#isProbing) return 0;
     const events = this.#held;
-    if (events.length === 0) this.#watch.next(events, max);
+    this.#isThinned = events.length > 0 || this.#watch.next(events, max) >= max;
     const before = into.length;
     let passed = 0;
     try {
@@ -58,7 +64,7 @@ export class VersionedWatch implements ObjectWatch {
 
   onReady(callback: () => void): void {
     if (this.#isProbing) this.#ready = callback;
-    else if (this.#held.length > 0) setImmediate(callback);
+    else if (this.#isThinned || this.#held.length > 0) setImmediate(callback);
     else this.#watch.onReady(callback);
   }
 

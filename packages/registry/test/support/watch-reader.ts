@@ -9,25 +9,25 @@ export function textOf(event: WatchEvent): string {
 }
 
 export class WatchReader {
-  readonly #watch: ObjectWatch;
+  readonly watch: ObjectWatch;
   readonly events: WatchEvent[] = [];
 
   constructor(watch: ObjectWatch) {
-    this.#watch = watch;
+    this.watch = watch;
   }
 
   /** Reads until `count` events have been read in all. */
   async until(count: number, max = 100): Promise<string[]> {
     for (;;) {
-      while (this.events.length < count && this.#watch.next(this.events, max) > 0);
+      while (this.events.length < count && this.watch.next(this.events, max) > 0);
       if (this.events.length >= count) return this.texts;
-      await new Promise<void>((resolve) => this.#watch.onReady(resolve));
+      await new Promise<void>((resolve) => this.watch.onReady(resolve));
     }
   }
 
   /** What is there now. */
   take(max = 1_000): string[] {
-    while (this.#watch.next(this.events, max) > 0);
+    while (this.watch.next(this.events, max) > 0);
     return this.texts;
   }
 

@@ -1,0 +1,74 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import test from "ava";
+import {
+  IndexInformer,
+  ObjectInformer,
+  type ObjectWatch,
+  type ResourceStore,
+  type WatchOptions,
+} from "../src/index.ts";
+import { configMap, context, openStores } from "./support/open-stores.ts";
+
+const log = () => {};
+
+test("an informer that the ring has overtaken is not caught up before it has read the history", async (t) => {
+  const { configMaps, clock, kv } = await openStores(t);
+  let seen = 0;
+  const informer = new ObjectInformer({ store: configMaps, clock, log }, { seen: () => seen++ });
+  informer.start();
+  t.teardown(() => informer.stop());
+  await informer.untilCaughtUp();
+  const value = Buffer.from(JSON.stringify(configMap("a", { x: "y".repeat(100_000) }, { namespace: "ns" })));
+  await Promise.all(
+    Array.from({ length: 150 }, () => kv.put({ key: Buffer.from("/registry/configmaps/ns/a"), value })),
+  );
+  informer.pull();
+  t.is(seen, 0);
+  await informer.untilCaughtUp();
+  t.is(seen, 150);
+});
+
+test("caught up includes a change whose watchers have not been woken yet", async (t) => {
+  const { configMaps, clock } = await openStores(t);
+  const watch = async (options: WatchOptions) =>
+    Object.assign(await configMaps.watch(options), { onReady() {} });
+  const store = { resource: configMaps.resource, watch } as unknown as ResourceStore;
+  const seen: string[] = [];
+  const informer = new ObjectInformer({ store, clock, log }, { seen: ({ name }) => seen.push(name) });
+  informer.start();
+  await informer.untilCaughtUp();
+  await configMaps.create(configMap("a"), context("ns"));
+  await informer.untilCaughtUp();
+  t.deepEqual(seen, ["a"]);
+});
+
+test("a watch that fails between two time slices removes nothing from an index", async (t) => {
+  const { configMaps, clock } = await openStores(t);
+  for (let i = 0; i < 450; i++) await configMaps.create(configMap(`m${i}`), context("ns"));
+  let last: (ObjectWatch & { fail(error: Error): void }) | undefined;
+  const watch = async (options: WatchOptions) => {
+    last = (await configMaps.watch(options)) as typeof last;
+    return last;
+  };
+  const store = { resource: configMaps.resource, watch } as unknown as ResourceStore;
+  const begun = Promise.withResolvers<void>();
+  const removed: string[] = [];
+  const set = (key: string) => {
+    if (key !== "ns/m0") return;
+    // Uses up any time slice.
+    for (const end = performance.now() + 40; performance.now() < end; );
+    begun.resolve();
+  };
+  const informer = new IndexInformer({ store, clock, log }, { set, remove: (key) => removed.push(key) });
+  t.teardown(() => informer.stop());
+  await begun.promise;
+  last!.fail(new Error("lost"));
+  informer.pull();
+  const failed = last;
+  for (let turn = 0; turn < 20; turn++) await nextTurn();
+  const caughtUp = informer.untilCaughtUp().then(() => last !== failed);
+  await nextTurn();
+  clock.advance(500);
+  t.true(await caughtUp);
+  t.deepEqual(removed, []);
+});
