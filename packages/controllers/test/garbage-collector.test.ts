@@ -166,3 +166,52 @@ test("stored values that can't be read are logged, and hold up no collection", a
   t.truthy(await plane.find(...at("kept")), "an owner that can't be read is not gone");
   t.regex(warnings.join("\n"), /stored as default\/before: .*stored as default\/spoilt: /s);
 });
+
+test("an owner is not orphaned before a dependent whose conversion webhook fails", async (t) => {
+  let isDown = true;
+  const called = Promise.withResolvers<void>();
+  const plane = await controlPlane(t, async ({ objects, apiVersion }) => {
+    called.resolve();
+    if (isDown) throw new Error("the webhook is down");
+    return objects.map((object) => ({ ...object, apiVersion }));
+  });
+  const names = { plural: "dials", singular: "dial", kind: "Dial", listKind: "DialList" };
+  const schema = { openAPIV3Schema: { type: "object" } };
+  const versionsStoring = (stored: string) =>
+    ["v1", "v2"].map((name) => ({ name, served: true, storage: name === stored, schema }));
+  const webhook = { clientConfig: { url: "https://a" }, conversionReviewVersions: ["v1"] };
+  const spec = {
+    group: "example.com",
+    scope: "Namespaced",
+    names,
+    conversion: { strategy: "Webhook", webhook },
+  };
+  const crds = plane.store("apiextensions.k8s.io", "customresourcedefinitions");
+  const change = async (more: object, subresource?: "status") => {
+    const context = { ...serverContext(plane.clock, ""), subresource: subresource ?? ("" as const) };
+    await crds.update("", "dials.example.com", (crd) => ({ ...crd!, ...more }), context);
+    await plane.stores.latest();
+  };
+  await plane.create("apiextensions.k8s.io", "customresourcedefinitions", {
+    kind: "CustomResourceDefinition",
+    apiVersion: "apiextensions.k8s.io/v1",
+    metadata: { name: "dials.example.com" },
+    spec: { ...spec, versions: versionsStoring("v1") },
+  });
+  const conditions = ["Established", "NamesAccepted"].map((type) => ({ type, status: "True" }));
+  await change({ status: { acceptedNames: names, conditions, storedVersions: ["v1"] } }, "status");
+  const ownerReferences = [ownerOf(await create(plane, "owner"))];
+  const metadata = { name: "d", namespace: NAMESPACE, ownerReferences };
+  await plane.create("example.com", "dials", { kind: "Dial", apiVersion: "example.com/v1", metadata });
+  await change({ spec: { ...spec, versions: versionsStoring("v2") } });
+  await remove(plane, "owner", "Orphan");
+
+  start(t, plane);
+  await called.promise;
+  await setTimeout(50);
+  t.deepEqual((await plane.find(...at("owner")))?.metadata.finalizers, ["orphan"]);
+  isDown = false;
+  await plane.until(at("owner"), isGone);
+  const dependent = await plane.find("example.com", "dials", NAMESPACE, "d");
+  t.deepEqual([dependent?.metadata.name, dependent?.metadata.ownerReferences], ["d", undefined]);
+});

@@ -74,7 +74,8 @@ export class OwnerWatch {
       if (this.#followers.has(key)) continue;
       let isFirst = true;
       const follower = new ObjectInformer(
-        { store: stores.store(group, resource), clock, log, skipsUnreadable: true },
+        // Safety: a dependent that a conversion webhook's failure hid would not be orphaned, and so deleted.
+        { store: stores.store(group, resource), clock, log, skipsUnreadable: true, asStored: true },
         {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object),

@@ -4,6 +4,7 @@ import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import { formatTime, type KubernetesObject } from "@quorate/object";
 import {
+  type ConvertObjects,
   type ObjectStores,
   openObjectStores,
   type ResourceStore,
@@ -38,12 +39,12 @@ export interface ControlPlane extends ControllerContext {
 const LIMIT_MS = 10_000;
 
 /** Runs until the test ends; lines of warning and worse are shown with a failing test. */
-export async function controlPlane(t: TestScope): Promise<ControlPlane> {
+export async function controlPlane(t: TestScope, convert?: ConvertObjects): Promise<ControlPlane> {
   const clock = new SystemClock();
   const random = systemRandom();
   const kv = await LocalKv.open({ clock });
   const schema = builtinSchema();
-  const stores = openObjectStores({ kv, schema, clock, random });
+  const stores = openObjectStores({ kv, schema, clock, random, convert });
   await stores.ready();
   t.teardown(async () => {
     await stores.close();
