@@ -58,6 +58,15 @@ test("more watches than one turn visits are all served, and one without a timeou
   t.deepEqual(endless.seen, ["bookmark 60", "end 61"]);
 });
 
+test("a shutdown without a grace period ends the watches over several turns, without a pause", (t) => {
+  const { clock, tracker, open } = tracked();
+  for (let i = 0; i < 3_000; i++) open(600);
+  tracker.close();
+  t.is(tracker.size, 3_000 - 1_024);
+  clock.advance(1);
+  t.is(tracker.size, 0);
+});
+
 test("while connections queue, lists and watches wait, and then start a few at a time", async (t) => {
   const clock = new ManualClock();
   const served: string[] = [];

@@ -98,16 +98,19 @@ export class WatchTracker {
     this.#timer?.cancel();
     const steps = Math.max(1, Math.floor(gracePeriodMs / ENDING_STEP_MS));
     const aStep = Math.max(ENDS_A_STEP_MIN, Math.ceil(this.size / steps));
-    const step = (): void => {
-      let left = aStep;
+    const step = (due: number): void => {
+      let ended = 0;
       for (const watch of this.#groupOf.keys()) {
-        if (left-- === 0) break;
+        if (ended === Math.min(due, VISITED_MAX)) break;
+        ended++;
         this.remove(watch);
         watch.end();
       }
-      if (this.size > 0) this.#clock.setTimer(ENDING_STEP_MS, step);
+      if (this.size === 0) return;
+      if (ended < due) this.#clock.setTimer(0, () => step(due - ended));
+      else this.#clock.setTimer(ENDING_STEP_MS, () => step(aStep));
     };
-    step();
+    step(aStep);
   }
 
   #scheduleTick(): void {
