@@ -22,6 +22,8 @@ export interface InformerHandlers {
 /** What to watch. */
 export interface InformerOptions {
   readonly store: ResourceStore;
+  /** Finds the store for each watch instead: a CRD that is deleted and created again has a new one. */
+  readonly findStore?: () => ResourceStore;
   readonly clock: Clock;
   readonly log: Log;
   readonly fieldSelector?: FieldSelector;
@@ -38,7 +40,7 @@ export interface InformerOptions {
 const BATCH_MAX = 200;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 5_000;
-/** One failure is usual: the cache was rebuilt. */
+/** A 410 begins the count anew: the relist ends it. */
 const LASTING_FAILURES = 2;
 const FAILURES_FORGOTTEN_MS = 60_000;
 
@@ -100,13 +102,16 @@ export class ObjectInformer {
     this.#release();
   }
 
-  /**
-   * Resolves once everything in the cache has been delivered, including the initial objects, or on `stop`.
-   */
-  untilCaughtUp(): Promise<void> {
+  /** Whether everything in the cache has been delivered, including the initial objects. */
+  isCaughtUp(): boolean {
     // Safety: a change may be in the cache some turns before its watchers are woken.
     if (this.#isCaughtUp) this.pull();
-    if (this.#isCaughtUp || this.#stopped || this.#isSkipped) return Promise.resolve();
+    return !this.#stopped && (this.#isCaughtUp || this.#isSkipped);
+  }
+
+  /** Resolves once it is caught up, and also on `stop`: whoever then writes must check for that. */
+  untilCaughtUp(): Promise<void> {
+    if (this.isCaughtUp() || this.#stopped) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
@@ -137,13 +142,13 @@ export class ObjectInformer {
   }
 
   async #open(run: number): Promise<void> {
-    const { store, fieldSelector, skipsUnreadable, asStored, log } = this.#options;
+    const { store, findStore, fieldSelector, skipsUnreadable, asStored, log } = this.#options;
     const { resource } = store.resource;
     const onUnreadable = (error: unknown) =>
       log("warn", "a controller skips an object that can't be read", { resource, why: messageOf(error) });
     this.#isOpening = true;
     try {
-      const watch = await store.watch({
+      const watch = await (findStore?.() ?? store).watch({
         namespace: "",
         resourceVersion: "0",
         allowBookmarks: false,
@@ -205,7 +210,7 @@ export class ObjectInformer {
       if (type === "ERROR") {
         watch.close();
         this.#watch = undefined;
-        this.#retry(run, object.json.toString("utf8"));
+        this.#retry(run, object.json.toString("utf8"), object.valueAt("code") === 410);
         return false;
       }
       if (type === "DELETED") this.#handlers.gone?.(object);
@@ -214,12 +219,12 @@ export class ObjectInformer {
     return true;
   }
 
-  #retry(run: number, why: string): void {
+  #retry(run: number, why: string, isExpired = false): void {
     if (this.#isOver(run)) return;
     this.#isCaughtUp = false;
     const { resource } = this.#options.store.resource;
     const nowMs = this.#options.clock.now();
-    if (nowMs - this.#failedAtMs > FAILURES_FORGOTTEN_MS) this.#failures = 0;
+    if (isExpired || nowMs - this.#failedAtMs > FAILURES_FORGOTTEN_MS) this.#failures = 0;
     this.#failedAtMs = nowMs;
     const level = ++this.#failures === LASTING_FAILURES ? "warn" : "debug";
     this.#options.log(level, `the watch of ${resource} failed and is restarted`, { why });

@@ -32,6 +32,7 @@ export class ObjectWatcher {
   /** The newest bookmark, shared by watchers that request one at the same revision. */
   #bookmark: WatchEvent | undefined;
   #opening = 0;
+  #rebuilds = 0;
   /** Why the resource is no longer served. */
   #failure: unknown;
 
@@ -55,6 +56,7 @@ export class ObjectWatcher {
     const selection = selectionOf(this.#resource, this.#kind, options);
     let start: CursorStart;
     let failure: unknown;
+    const rebuilds = this.#rebuilds;
     this.#opening++;
     try {
       start = await this.#start(options, selection);
@@ -68,6 +70,7 @@ export class ObjectWatcher {
     failure ??= this.#failure;
     const cursor = this.#open(start, selection, options);
     if (failure) cursor.fail(failure);
+    else if (rebuilds !== this.#rebuilds) cursor.displace();
     return cursor;
   }
 
@@ -79,6 +82,7 @@ export class ObjectWatcher {
 
   /** The cache was rebuilt. */
   displace(): void {
+    this.#rebuilds++;
     for (const cursor of this.#cursors.keys()) cursor.displace();
   }
 

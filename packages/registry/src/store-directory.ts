@@ -161,7 +161,11 @@ export class StoreDirectory {
     const former = this.#served;
     this.#served = served;
     for (const [name, resource] of former) {
-      if (served.get(name) !== resource && !prefixes.has(resource.keyPrefix)) this.#drop(resource.keyPrefix);
+      const now = served.get(name);
+      if (now === resource) continue;
+      // A member that lags sees a CRD's deletion and re-creation at once.
+      const isAnother = now && (now.namespaced !== resource.namespaced || now.kind !== resource.kind);
+      if (isAnother || !prefixes.has(resource.keyPrefix)) this.#drop(resource.keyPrefix);
     }
     this.#forgetIdleWatchers();
   }

@@ -5,6 +5,7 @@ import { type JsonObject, type KubernetesObject, parseFieldSelector } from "@quo
 import test, { type ExecutionContext } from "ava";
 import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
 import { type ConvertObjects, type ListResult, ObjectInformer } from "../src/index.ts";
+import { FaultyKv } from "./support/faulty-kv.ts";
 import { configMap, context, openStores } from "./support/open-stores.ts";
 import { WatchReader } from "./support/watch-reader.ts";
 
@@ -27,7 +28,7 @@ function definition(versions: JsonObject[], conversion: JsonObject = { strategy:
 
 async function open(t: ExecutionContext, given: KubernetesObject, convert?: ConvertObjects) {
   const schema = builtinSchema();
-  const { stores } = await openStores(t, { schema, ...(convert && { convert }) });
+  const { stores, kv } = await openStores(t, { schema, ...(convert && { convert }) });
   const crds = stores.store("apiextensions.k8s.io", "customresourcedefinitions");
   const define = async (object: KubernetesObject) => {
     const { name } = await crds.create(object, context(""));
@@ -50,7 +51,7 @@ async function open(t: ExecutionContext, given: KubernetesObject, convert?: Conv
   const dials = (name: string) => stores.storeOf(schema.findResource("example.com", name, "dials")!);
   const change = (next: KubernetesObject) =>
     crds.update("", "dials.example.com", (current) => ({ ...current!, spec: next.spec! }), context(""));
-  return { stores, dials, change, define, crds };
+  return { stores, kv, dials, change, define, crds };
 }
 
 const dial = (apiVersion: string, name: string, spec: JsonObject): KubernetesObject => ({
@@ -277,4 +278,20 @@ test("an informer is not caught up while its objects wait for the conversion web
   await informer.untilCaughtUp();
   informer.stop();
   t.is(seen, 250);
+});
+
+test("a member that lags while a CRD is created again with another scope gets a new cache", async (t) => {
+  const namespaced = definition([version("v1", {}, true)]);
+  const server = await open(t, { ...namespaced, spec: { ...namespaced.spec, scope: "Cluster" } });
+  const faulty = FaultyKv.over(server.kv);
+  const { stores, clock } = await openStores(t, { schema: builtinSchema(), through: () => faulty });
+  await stores.store("example.com", "dials").list({ namespace: "" });
+  faulty.cutWatches();
+  await removeDefinition(server);
+  await server.define(namespaced);
+  await server.dials("v1").create(dial("v1", "one", {}), context("ns"));
+  clock.advance(100);
+  await stores.latest();
+  const [first] = (await stores.store("example.com", "dials").list({ namespace: "ns" })).items;
+  t.deepEqual([first?.namespace, first?.name], ["ns", "one"]);
 });

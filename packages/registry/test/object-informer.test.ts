@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Kv } from "@quorate/mvcc";
 import test from "ava";
 import {
   IndexInformer,
@@ -7,6 +8,7 @@ import {
   type ResourceStore,
   type WatchOptions,
 } from "../src/index.ts";
+import { FaultyKv, settle } from "./support/faulty-kv.ts";
 import { configMap, context, openStores } from "./support/open-stores.ts";
 
 const log = () => {};
@@ -71,4 +73,25 @@ test("a watch that fails between two time slices removes nothing from an index",
   clock.advance(500);
   t.true(await caughtUp);
   t.deepEqual(removed, []);
+});
+
+test("an informer that skips unreadable objects relists after each rebuild, and is waited for", async (t) => {
+  let faulty!: Kv & FaultyKv;
+  const { configMaps, clock } = await openStores(t, { through: (kv) => (faulty = FaultyKv.over(kv)) });
+  let lists = 0;
+  const options = { store: configMaps, clock, log, skipsUnreadable: true };
+  const informer = new ObjectInformer(options, { seen() {}, restarted: () => lists++ });
+  informer.start();
+  t.teardown(() => informer.stop());
+  await informer.untilCaughtUp();
+  for (const expected of [2, 3]) {
+    // As encryption does when a key has become available.
+    faulty.cutWatches("COMPACTED");
+    await configMaps.list({ namespace: "" });
+    await settle();
+    t.false(informer.isCaughtUp());
+    clock.advance(500);
+    await informer.untilCaughtUp();
+    t.is(lists, expected);
+  }
 });

@@ -5,7 +5,7 @@
  *
  *   start at 17, ring holds 40..95:  history (17, 40) -> ring 40..95 -> waits
  */
-import { type KubernetesObject, StatusError } from "@quorate/object";
+import { expired, type KubernetesObject, StatusError } from "@quorate/object";
 import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
 import { afterTimeSlice } from "../time-slice.ts";
 import { type CacheEvent, InitialEvent, TypedEvent } from "./cache-event.ts";
@@ -124,9 +124,11 @@ export class ObjectCursor implements ObjectWatch, Waiter {
 
   /** The cache was rebuilt: the cursor's position in the ring is invalid. */
   displace(): void {
-    const { waiting } = this.#options.cache;
-    waiting.remove(this, this.#options.scope);
-    this.#call();
+    const { cache, scope, onUnreadable } = this.#options;
+    cache.waiting.remove(this, scope);
+    // Safety: what the watcher has skipped may be readable now, and only a relist delivers it.
+    if (onUnreadable) this.fail(expired("the watch cache was rebuilt"));
+    else this.#call();
   }
 
   /** Ends the watch with an ERROR event that holds the Status, after the events that it has at hand. */
