@@ -1,8 +1,11 @@
-import { type JsonObject, type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
+import { setTimeout } from "node:timers/promises";
+import { expired, type JsonObject, type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
+import type { ObjectWatch } from "@quorate/registry";
 import test from "ava";
 import { CrdController } from "../src/crd/crd-controller.ts";
 import { GarbageCollector } from "../src/garbage/garbage-collector.ts";
 import { NamespaceDeletion } from "../src/namespace/namespace-deletion.ts";
+import { QuotaStatus } from "../src/quota/quota-status.ts";
 import { changeObject, serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
 
@@ -214,4 +217,80 @@ test("a name that one CRD gives up goes to the one that waits for it", async (t)
     change: ({ spec }) => delete objectIn(spec, "names").shortNames,
   });
   t.deepEqual(objectIn((await plane.until(at, established))!.status, "acceptedNames").shortNames, ["get"]);
+});
+
+/** Lets `change` alter the next watch of CRDs. */
+function onNextWatch(plane: ControlPlane, change: (watch: ObjectWatch) => ObjectWatch): void {
+  const store = plane.store(...DEFINITIONS);
+  const { watch } = store;
+  store.watch = async (options) => {
+    store.watch = watch;
+    return change(await store.watch(options));
+  };
+}
+
+test("no name is accepted before all CRDs are known, nor at a stop before that", async (t) => {
+  const plane = await controlPlane(t);
+  const controller = new CrdController(plane);
+  controller.start();
+  await define(plane, definition("widgets", "Widget"));
+  await controller.stop();
+  await plane.create(...DEFINITIONS, definition("gadgets", "Widget"));
+  let calls = 0;
+  // Delivers the first CRD by name, and no other.
+  onNextWatch(plane, (watch) => ({
+    isBehind: true,
+    revision: watch.revision,
+    next: (into) => (calls++ === 0 ? watch.next(into, 1) : 0),
+    onReady() {},
+    requestBookmark() {},
+    close: () => watch.close(),
+  }));
+  controller.start();
+  await setTimeout(50);
+  await controller.stop();
+  t.true(calls > 0);
+  t.deepEqual(conditionsOf(await plane.find(...DEFINITIONS, "", "gadgets.example.com")), {});
+});
+
+test("the names of a CRD that was deleted during a relist are free", async (t) => {
+  const plane = await controlPlane(t);
+  let watch!: ObjectWatch & { fail(error: Error): void };
+  onNextWatch(plane, (opened) => (watch = opened as typeof watch));
+  const controller = new CrdController(plane);
+  controller.start();
+  t.teardown(() => controller.stop());
+  await define(plane, definition("widgets", "Widget"));
+  watch.fail(expired("compacted"));
+  await plane.kv.deleteRange({ key: Buffer.from(`/registry/${DEFINITIONS.join("/")}/widgets.example.com`) });
+  await define(plane, definition("gadgets", "Widget"));
+  t.is(plane.store("example.com", "gadgets").resource.kind, "Widget");
+});
+
+test("a quota is released by the objects of a CRD that was deleted and created again", async (t) => {
+  const plane = await start(t);
+  const quotas = new QuotaStatus(plane);
+  quotas.start();
+  t.teardown(() => quotas.stop());
+  const counted = "count/widgets.example.com";
+  const untilUsed = (count: string) =>
+    plane.until(
+      ["", "resourcequotas", "default", "q"],
+      (q) => objectIn(q?.status, "used")[counted] === count,
+    );
+  await define(plane, definition("widgets", "Widget"));
+  const metadata = { name: "q", namespace: "default" };
+  const spec = { hard: { [counted]: "1" } };
+  await plane.create("", "resourcequotas", { kind: "ResourceQuota", apiVersion: "v1", metadata, spec });
+  await untilUsed("0");
+  await remove(plane, "widgets.example.com");
+  await plane.until([...DEFINITIONS, "", "widgets.example.com"], (current) => current === undefined);
+  t.throws(() => plane.store("example.com", "widgets"), { code: "NotFound" });
+  await define(plane, definition("widgets", "Widget"));
+  await createWidget(plane, "a");
+  await untilUsed("1");
+  await plane
+    .store("example.com", "widgets")
+    .delete("default", "a", {}, serverContext(plane.clock, "default"));
+  t.truthy(await untilUsed("0"));
 });

@@ -215,3 +215,53 @@ test("an owner is not orphaned before a dependent whose conversion webhook fails
   const dependent = await plane.find("example.com", "dials", NAMESPACE, "d");
   t.deepEqual([dependent?.metadata.name, dependent?.metadata.ownerReferences], ["d", undefined]);
 });
+
+test("a collector that stops before its graph has synced leaves the orphan finalizer", async (t) => {
+  const plane = await controlPlane(t);
+  await create(plane, "owner");
+  await remove(plane, "owner", "Orphan");
+  // A dependent could be among the Secrets.
+  plane.store("", "secrets").watch = () => new Promise(() => {});
+  const collector = new GarbageCollector(plane);
+  collector.start();
+  await setTimeout(50);
+  await collector.stop();
+  t.deepEqual((await plane.find(...at("owner")))?.metadata.finalizers, ["orphan"]);
+});
+
+for (const isCycle of [false, true]) {
+  const name = isCycle ? "that may deadlock" : "with dependents";
+  test(`foreground deletion spares an object ${name} that was adopted after it was read`, async (t) => {
+    const plane = await controlPlane(t);
+    const [former, adopter] = [await create(plane, "former"), await create(plane, "adopter")];
+    const middle = await create(plane, "middle", [ownerOf(former, { blockOwnerDeletion: true })]);
+    const leaf = await create(plane, "leaf", [ownerOf(middle)]);
+    if (isCycle) {
+      // Its own dependent keeps the leaf in foreground deletion.
+      const metadata = { name: "held", namespace: NAMESPACE, finalizers: ["example.com/hold"] };
+      const ownerReferences = [ownerOf(leaf, { blockOwnerDeletion: true })];
+      const held = { kind: "ConfigMap", apiVersion: "v1", metadata: { ...metadata, ownerReferences } };
+      await plane.create("", "configmaps", held);
+      await remove(plane, "leaf", "Foreground");
+    }
+    await remove(plane, "former", "Foreground");
+    const store = plane.store("", "configmaps");
+    const get = store.get;
+    const adopt = (object?: KubernetesObject) => ({
+      ...object!,
+      metadata: { ...object!.metadata, ownerReferences: [ownerOf(adopter)] },
+    });
+    store.get = async (namespace, name, ...rest) => {
+      const found = await get.call(store, namespace, name, ...rest);
+      if (name !== "middle" || rest[0]) return found;
+      store.get = get;
+      await store.update(namespace, name, adopt, serverContext(plane.clock, namespace));
+      return found;
+    };
+    start(t, plane);
+    await plane.until(at("former"), isGone);
+    await setTimeout(50);
+    const { ownerReferences, deletionTimestamp } = (await plane.find(...at("middle")))!.metadata;
+    t.deepEqual([ownerReferences?.[0]?.name, deletionTimestamp], ["adopter", undefined]);
+  });
+}

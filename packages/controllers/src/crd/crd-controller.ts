@@ -14,7 +14,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { ObjectInformer, type ResourceStore } from "@quorate/registry";
+import { IndexInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { takenNames } from "./accepted-names.ts";
@@ -38,7 +38,7 @@ export class CrdController implements Controller {
   readonly #crds: ResourceStore;
   readonly #known = new Map<string, CachedCrd>();
   #queue: WorkQueue | undefined;
-  #follower: ObjectInformer | undefined;
+  #informer: IndexInformer | undefined;
 
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -55,25 +55,24 @@ export class CrdController implements Controller {
       failed: (name, why) => log("warn", "failed to reconcile a CRD, retrying", { name, why }),
     });
     this.#queue = queue;
-    this.#follower = new ObjectInformer(
+    this.#informer = new IndexInformer(
       { store: this.#crds, clock, log, skipsUnreadable: true },
       {
-        seen: (object) => {
+        set: (_key, object) => {
           this.#learn(object.name, object.decode());
           queue.add(object.name);
         },
-        gone: ({ name }) => {
-          this.#known.delete(name);
+        remove: (key) => {
+          this.#known.delete(key.slice("/".length));
           this.#retryConflicts();
         },
-        restarted: () => this.#retryConflicts(),
       },
     );
-    this.#follower.start();
   }
 
   async stop(): Promise<void> {
-    this.#follower?.stop();
+    this.#informer?.stop();
+    this.#informer = undefined;
     await this.#queue?.stop();
     this.#known.clear();
   }
@@ -92,6 +91,9 @@ export class CrdController implements Controller {
 
   async #sync(name: string): Promise<number | undefined> {
     const { clock } = this.#context;
+    // Safety: a name could appear free while its CRD has not been delivered yet.
+    await this.#informer?.untilCaughtUp();
+    if (this.#informer === undefined) return undefined;
     const object = await findObject(this.#crds, "", name, true);
     if (object === undefined) return undefined;
     const stored = object.decode();

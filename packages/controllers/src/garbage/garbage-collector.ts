@@ -65,7 +65,7 @@ export class GarbageCollector implements Controller {
     const name = parseGraphKey(key);
     if (await this.#isSettled(key, name.namespace)) return undefined;
     // Safety: before the graph has synced, an owner could appear to have no dependents.
-    await this.#watch?.untilCaughtUp();
+    if (!(await this.#watch?.untilCaughtUp())) return undefined;
     const item = await this.#read(name);
     if (!item) return undefined;
     const { deletionTimestamp, finalizers = [], ownerReferences = [] } = item.metadata;
@@ -97,7 +97,7 @@ export class GarbageCollector implements Controller {
 
   /** Foreground deletion: removes the finalizer once no dependent blocks the owner. */
   async #releaseOwner(item: Item): Promise<void> {
-    await this.#watch?.untilCaughtUp();
+    if (!(await this.#watch?.untilCaughtUp())) return;
     const blockers = this.#graph.blockersOf(item.uid);
     if (blockers.length === 0) await this.#removeFinalizer(item, FOREGROUND);
     for (const { key, isDeletingDependents } of blockers) if (!isDeletingDependents) this.#queue?.add(key);
@@ -105,7 +105,7 @@ export class GarbageCollector implements Controller {
 
   /** Orphan deletion: removes the owner reference from all dependents, then the finalizer. */
   async #orphanDependents(item: Item): Promise<void> {
-    await this.#watch?.untilCaughtUp();
+    if (!(await this.#watch?.untilCaughtUp())) return;
     const dependents = this.#graph.dependentsOf(item.uid).map(({ key }) => parseGraphKey(key));
     await Promise.all(dependents.map((dependent) => this.#removeOwners(dependent, [item.uid])));
     await this.#removeFinalizer(item, ORPHAN);
@@ -128,8 +128,9 @@ export class GarbageCollector implements Controller {
     const dependents = this.#graph.dependentsOf(item.uid);
     if (waiting.length > 0 && dependents.length > 0) {
       // Two objects that block each other would deadlock.
-      if (dependents.some((dependent) => dependent.isDeletingDependents)) await this.#unblockOwners(item);
-      await this.#delete(item, "Foreground");
+      const mayDeadlock = dependents.some((dependent) => dependent.isDeletingDependents);
+      const current = mayDeadlock ? await this.#unblockOwners(item) : item;
+      if (current) await this.#delete(current, "Foreground");
       return;
     }
     const { finalizers = [] } = item.metadata;
@@ -143,10 +144,7 @@ export class GarbageCollector implements Controller {
 
   async #delete(item: Item, policy: NonNullable<DeleteOptions["propagationPolicy"]>): Promise<void> {
     const { store, namespace, name, uid } = item;
-    // Unblocking has given the object a new revision.
-    const current = policy === "Foreground" ? await this.#read(item) : item;
-    if (current?.uid !== uid) return;
-    const { resourceVersion } = current.metadata;
+    const { resourceVersion } = item.metadata;
     const preconditions = { uid, ...(resourceVersion && { resourceVersion }) };
     try {
       await store.delete(
@@ -172,11 +170,14 @@ export class GarbageCollector implements Controller {
     });
   }
 
-  async #unblockOwners(item: Item): Promise<void> {
+  /** Returns the item's new revision, unless it is gone or its owners have changed meanwhile. */
+  async #unblockOwners(item: Item): Promise<Item | undefined> {
     await this.#change(item, item.uid, (object) => {
       for (const owner of object.metadata.ownerReferences ?? []) owner.blockOwnerDeletion = false;
       return true;
     });
+    const current = await this.#read(item);
+    return current?.uid === item.uid && ownerUidsOf(current) === ownerUidsOf(item) ? current : undefined;
   }
 
   async #removeFinalizer(item: Item, finalizer: string): Promise<void> {
@@ -198,4 +199,8 @@ export class GarbageCollector implements Controller {
     const manager = this.name;
     await changeObject(store, this.#context.clock, { namespace, name, uid, manager, change });
   }
+}
+
+function ownerUidsOf({ metadata }: Item): string {
+  return (metadata.ownerReferences ?? []).map(({ uid }) => uid).join();
 }

@@ -31,6 +31,7 @@ export class OwnerWatch {
   /** Owners in foreground deletion: key by uid. */
   readonly #waiting = new Map<string, string>();
   #generation = -1;
+  #isStopped = false;
   /** Dependents of one owner come in runs, and share the list. */
   #lastOwners: readonly OwnerReference[] = [];
 
@@ -43,13 +44,20 @@ export class OwnerWatch {
   }
 
   stop(): void {
+    this.#isStopped = true;
     for (const follower of this.#followers.values()) follower.stop();
     this.#followers.clear();
   }
 
-  /** Resolves once the graph has synced with the watch caches. */
-  async untilCaughtUp(): Promise<void> {
-    await Promise.all([...this.#followers.values()].map((follower) => follower.untilCaughtUp()));
+  /** True once the graph has synced with the watch caches; false on `stop`, when it may be incomplete. */
+  async untilCaughtUp(): Promise<boolean> {
+    // Safety: one informer may begin to relist while another is awaited.
+    while (!this.#isStopped) {
+      const behind = [...this.#followers.values()].filter((follower) => !follower.isCaughtUp());
+      if (behind.length === 0) return true;
+      await Promise.all(behind.map((follower) => follower.untilCaughtUp()));
+    }
+    return false;
   }
 
   /** Resources change with their CRDs; the schema is updated before any watcher is notified. */
@@ -73,9 +81,10 @@ export class OwnerWatch {
     for (const [key, { group, resource }] of wanted) {
       if (this.#followers.has(key)) continue;
       let isFirst = true;
+      const findStore = () => stores.store(group, resource);
       const follower = new ObjectInformer(
         // Safety: a dependent that a conversion webhook's failure hid would not be orphaned, and so deleted.
-        { store: stores.store(group, resource), clock, log, skipsUnreadable: true, asStored: true },
+        { store: findStore(), findStore, clock, log, skipsUnreadable: true, asStored: true },
         {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object),

@@ -106,16 +106,33 @@ export class QuotaStatus implements Controller {
     const { clock, log, stores } = this.#context;
     let informer = this.#informers.get(qualifiedName(resource));
     if (informer !== undefined) return informer;
+    const findStore = () => stores.store(resource.group, resource.resource);
+    let isFirst = true;
     informer = new ObjectInformer(
-      { store: stores.store(resource.group, resource.resource), clock, log, skipsUnreadable: true },
+      { store: findStore(), findStore, clock, log, skipsUnreadable: true, asStored: true },
       {
         seen: (object, previous) => this.#changed(resource, object, previous),
         gone: (object) => this.#changed(resource, undefined, object),
+        restarted: () => {
+          if (!isFirst) this.#recount(resource);
+          isFirst = false;
+        },
       },
     );
     this.#informers.set(qualifiedName(resource), informer);
     informer.start();
     return informer;
+  }
+
+  /** Deletions may have been missed. */
+  #recount(resource: ResourceTable): void {
+    for (const [namespace, quotas] of this.#quotas) {
+      for (const [name, quota] of quotas) {
+        if (!quota.counted.has(qualifiedName(resource))) continue;
+        quota.lowersAtMs = 0;
+        this.#queue?.add(`${namespace}/${name}`);
+      }
+    }
   }
 
   /** `object` is undefined after a deletion, and `previous` for an object that is new to the informer. */
