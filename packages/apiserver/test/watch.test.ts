@@ -9,7 +9,8 @@ import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
 const gates = new FeatureGates({ overrides: { ShardedListAndWatch: true } });
-const test = testWithServer({ schema: builtinSchema({ gates }) });
+const schema = builtinSchema({ gates, isEnabled: () => true });
+const test = testWithServer({ schema });
 
 type Context = ExecutionContext<ServerContext>;
 
@@ -99,6 +100,25 @@ test("initial events end with a bookmark that says so", async (t: Context) => {
   t.is(bookmark!.type, "BOOKMARK");
   t.is(bookmark!.object.metadata.annotations["k8s.io/initial-events-end"], "true");
   await end(watch);
+});
+
+test("every resource has bookmarks in each version, also as a Table", async (t: Context) => {
+  const options = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+  const bookmarks = new Map<string, unknown>();
+  for (const { group, version, resource, verbs } of schema.resources()) {
+    if (!verbs.includes("watch")) continue;
+    const path = `${group ? `/apis/${group}` : "/api"}/${version}/${resource}`;
+    for (const accept of ["application/json;as=Table;g=meta.k8s.io;v=v1", "application/json"]) {
+      const watch = t.context.admin.watch(`${path}?${options}&labelSelector=absent`, { accept });
+      const [bookmark] = await take(watch, 1);
+      t.is(bookmark?.type, "BOOKMARK", `${path} ${accept}`);
+      bookmarks.set(path, { ...bookmark?.object, metadata: {} });
+      await end(watch);
+    }
+  }
+  t.true(bookmarks.has("/apis/autoscaling/v1/horizontalpodautoscalers"));
+  const pod = { kind: "Pod", apiVersion: "v1", metadata: {}, spec: { containers: null }, status: {} };
+  t.deepEqual(bookmarks.get("/api/v1/pods"), pod);
 });
 
 test("a bookmark comes before the end of a watch that wants bookmarks", async (t: Context) => {

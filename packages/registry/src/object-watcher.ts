@@ -4,7 +4,7 @@
  */
 import { hasCode } from "@quorate/base";
 import { expired, type KubernetesObject, StatusError } from "@quorate/object";
-import { apiVersionOf, type Kind, type ResourceTable } from "@quorate/schema";
+import { apiVersionOf, type Kind, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
 import { TypedEvent } from "./cache/cache-event.ts";
 import type { HistoryPiece } from "./cache/history-piece.ts";
 import { type CursorStart, ObjectCursor } from "./cache/object-cursor.ts";
@@ -26,20 +26,23 @@ const HISTORY_TRIES_MAX = 5;
 export class ObjectWatcher {
   readonly #base: ResourceBase;
   readonly #resource: ResourceTable;
+  readonly #schema: SchemaRegistry;
   readonly #kind: Kind;
   /** Each with the scope under which it is counted, if it is. */
   readonly #cursors = new Map<ObjectCursor, Scope | undefined>();
   /** The newest bookmark, shared by watchers that request one at the same revision. */
   #bookmark: WatchEvent | undefined;
+  #zeroValue: KubernetesObject | undefined;
   #opening = 0;
   #rebuilds = 0;
   /** Why the resource is no longer served. */
   #failure: unknown;
 
-  constructor(base: ResourceBase, resource: ResourceTable, kind: Kind) {
+  constructor(base: ResourceBase, resource: ResourceTable, schema: SchemaRegistry) {
     this.#base = base;
     this.#resource = resource;
-    this.#kind = kind;
+    this.#schema = schema;
+    this.#kind = schema.kindOf(resource);
   }
 
   /** The prefix of the resource's keys in the store. */
@@ -158,10 +161,9 @@ export class ObjectWatcher {
   readonly #bookmarkOf = (revision: number, initialEventsEnd: boolean): WatchEvent => {
     const isSame = this.#bookmark?.revision === revision && !initialEventsEnd;
     if (isSame) return this.#bookmark!;
-    const { storage, kind } = this.#resource;
+    this.#zeroValue ??= zeroValueOf(this.#schema, this.#resource);
     const object: KubernetesObject = {
-      kind,
-      apiVersion: apiVersionOf(storage.group, storage.version),
+      ...this.#zeroValue,
       metadata: {
         resourceVersion: String(revision),
         ...(initialEventsEnd ? { annotations: { [INITIAL_EVENTS_END]: "true" } } : {}),
@@ -171,6 +173,12 @@ export class ObjectWatcher {
     if (!initialEventsEnd) this.#bookmark = event;
     return event;
   };
+}
+
+/** Compat: a bookmark is Go's zero value of its kind. Conversions and printers rely on its structs. */
+function zeroValueOf(schema: SchemaRegistry, { storage, kind, customKind }: ResourceTable): KubernetesObject {
+  const empty = { kind, apiVersion: apiVersionOf(storage.group, storage.version), metadata: {} };
+  return customKind ? empty : (schema.kindOf({ ...storage, kind }).check(empty).object as KubernetesObject);
 }
 
 /** Whether `metadata.name` is all that a watch with a key selects by. */

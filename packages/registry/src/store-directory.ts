@@ -261,7 +261,7 @@ export class StoreDirectory {
       encode: (object, asProtobuf) => (asProtobuf && cache.messages?.encode(object)) || encodeStored(object),
       isStale: isStale && ((key: string) => isStale(cache.prefix + key)),
     };
-    const watcher = new ObjectWatcher(base, resource, kind);
+    const watcher = new ObjectWatcher(base, resource, schema);
     this.#watchers.add(watcher);
     if (versions === undefined) return new GenericStore(environment, watcher);
     return this.#versionedStore(environment, watcher, kind, versions);

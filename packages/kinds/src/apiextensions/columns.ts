@@ -15,7 +15,7 @@ export const customResourceDefinitionCells: CellPrinter = (object) => {
     nameOf(object),
     stringIn(spec, "scope"),
     versions.join(","),
-    object.metadata.creationTimestamp ?? "<unknown>",
+    object.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",
     stringIn(spec, "group"),
     stringIn(names, "kind"),
     stringsIn(names, "shortNames").join(","),

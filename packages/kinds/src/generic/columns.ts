@@ -59,5 +59,5 @@ export const nameAndAgeCells: CellPrinter = (object, nowMs) => [nameOf(object), 
 /** Name and Created At: what a kind without columns of its own shows. */
 export const defaultCells: CellPrinter = (object) => [
   nameOf(object),
-  object.metadata.creationTimestamp ?? "<unknown>",
+  object.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",
 ];
