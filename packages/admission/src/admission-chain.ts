@@ -18,6 +18,7 @@ interface Steps {
 interface Route {
   readonly mutating: Steps;
   readonly validating: Steps;
+  readonly rechecking: readonly AdmissionPlugin[];
 }
 
 type Call = (plugin: AdmissionPlugin) => void | Promise<void>;
@@ -37,17 +38,20 @@ export class AdmissionChain implements Admission {
   }
 
   mutate(request: AdmissionRequest): void | Promise<void> {
-    const { mutating } = this.#routeOf(request);
+    const { mutating, rechecking } = this.#routeOf(request);
     if (mutating.plugins.length === 0) return undefined;
     const rounds = new ReinvocationRounds();
     const call: Call = (plugin) => plugin.mutate!(request, rounds);
     const pending = run(mutating, call, request);
-    if (pending !== undefined) return finishRounds(pending, mutating, call, { rounds, request });
-    return rounds.next() ? run(mutating, call, request) : undefined;
+    if (pending !== undefined)
+      return recheckAfter(finishRounds(pending, mutating, call, { rounds, request }), rechecking, request);
+    return rounds.next() ? recheckAfter(run(mutating, call, request), rechecking, request) : undefined;
   }
 
   validate(request: AdmissionRequest): void | Promise<void> {
-    return run(this.#routeOf(request).validating, (plugin) => plugin.validate!(request), request);
+    const { validating, rechecking } = this.#routeOf(request);
+    const pending = run(validating, (plugin) => plugin.validate!(request), request);
+    return recheckAfter(pending, rechecking, request);
   }
 
   mutates(target: AdmissionTarget): boolean {
@@ -91,8 +95,18 @@ export class AdmissionChain implements Admission {
     return {
       mutating: { plugins: mutating, watch: this.#metrics?.step("admit", operation, mutating) },
       validating: { plugins: validating, watch: this.#metrics?.step("validate", operation, validating) },
+      rechecking: concerned.filter((plugin) => plugin.recheck !== undefined),
     };
   }
+}
+
+function recheckAfter(
+  pending: void | Promise<void>,
+  plugins: readonly AdmissionPlugin[],
+  request: AdmissionRequest,
+): void | Promise<void> {
+  if (pending === undefined || plugins.length === 0) return pending;
+  return finish(pending, plugins, 0, (plugin) => plugin.recheck!(request));
 }
 
 async function finishRounds(

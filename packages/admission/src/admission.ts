@@ -89,6 +89,8 @@ export interface AdmissionPlugin {
   mutate?(request: AdmissionRequest, rounds: MutationRounds): void | Promise<void>;
   /** Throws a StatusError to reject; must not change anything. */
   validate?(request: AdmissionRequest): void | Promise<void>;
+  /** Called after a phase that had to wait, as for a webhook. Throws a StatusError to reject. */
+  recheck?(request: AdmissionRequest): void | Promise<void>;
   /** Called once, before any request, to register the plugin's own metrics. */
   measure?(meter: Meter): void;
   /** Resolves once its stored rules are loaded. */

@@ -1,3 +1,6 @@
+import { ObjectLookup } from "@quorate/registry";
+import { AdmissionChain } from "../src/admission-chain.ts";
+import { NamespaceLifecycle } from "../src/plugins/namespaces/namespace-lifecycle.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const configMap = { kind: "ConfigMap", apiVersion: "v1", metadata: { name: "c" } };
@@ -41,3 +44,18 @@ test(
     t.is(refusal.message, 'namespaces "kube-system" is forbidden: this namespace may not be deleted');
   }),
 );
+
+for (const phase of ["mutate", "validate"] as const) {
+  test(
+    `a create is rejected if its namespace went while a webhook was called to ${phase}`,
+    withFixture(async (t, { kv, stores, request }) => {
+      const call = async () => {
+        await kv.deleteRange({ key: Buffer.from("/registry/namespaces/default") });
+        await stores.latest();
+      };
+      const webhook = { name: "webhook", concerns: () => true, [phase]: call };
+      const chain = new AdmissionChain([new NamespaceLifecycle(new ObjectLookup(stores)), webhook]);
+      t.is((await rejectionOf(t, async () => chain[phase](request(configMap)))).code, 404);
+    }),
+  );
+}

@@ -40,6 +40,11 @@ export class NamespaceLifecycle implements AdmissionPlugin {
     throw forbiddenAccess(NAMESPACES, request.name, "this namespace may not be deleted");
   }
 
+  /** Safety: a namespace can be removed while a webhook is called, and the object would outlive it. */
+  recheck(request: AdmissionRequest): void | Promise<void> {
+    return this.mutate(request);
+  }
+
   async #requireLiving(request: AdmissionRequest): Promise<void> {
     const { namespace } = request;
     const found = await this.#objects.find("", "namespaces", "", namespace);
