@@ -57,6 +57,7 @@ export class ApiWorkers implements ApiServerHandle {
   readonly #listen: ApiServerSettings["listen"];
   #tls: ApiServerSettings["tls"];
   #serviceAccounts: ApiServerSettings["serviceAccounts"];
+  #renewedKeys: ServiceAccountKeys | undefined;
   #isBootstrapped = false;
   #isStopComing = false;
   #port = 0;
@@ -103,6 +104,7 @@ export class ApiWorkers implements ApiServerHandle {
   readonly server: RunningApiServer = this.#asServer();
 
   renewKeys(keys: ServiceAccountKeys): void {
+    this.#renewedKeys = keys;
     if (this.#serviceAccounts) this.#serviceAccounts = { ...this.#serviceAccounts, ...keys };
     for (const worker of this.#workers) worker.tell({ type: "renew-keys", keys });
   }
@@ -149,6 +151,7 @@ export class ApiWorkers implements ApiServerHandle {
       if (this.#isBootstrapped) worker.tell({ type: "bootstrap-done" });
       if (this.#isStopComing) worker.tell({ type: "shutting-down" });
       worker.tell({ type: "renew-tls", tls: this.#tls });
+      if (this.#renewedKeys) worker.tell({ type: "renew-keys", keys: this.#renewedKeys });
     });
     worker.on("failed", ({ message }) =>
       log("error", "an API worker can't serve", { worker: number, message }),
