@@ -265,3 +265,14 @@ for (const isCycle of [false, true]) {
     t.deepEqual([ownerReferences?.[0]?.name, deletionTimestamp], ["adopter", undefined]);
   });
 }
+
+test("a dependent whose name has a | is collected", async (t) => {
+  const plane = await controlPlane(t);
+  start(t, plane);
+  const ownerReferences = [ownerOf(await create(plane, "owner"))];
+  const metadata = { name: "issuer|user", namespace: NAMESPACE, ownerReferences };
+  const group = "rbac.authorization.k8s.io";
+  await plane.create(group, "roles", { kind: "Role", apiVersion: `${group}/v1`, metadata });
+  await remove(plane, "owner", "Background");
+  t.is(await plane.until([group, "roles", NAMESPACE, metadata.name], isGone), undefined);
+});

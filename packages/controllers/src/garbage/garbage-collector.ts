@@ -33,7 +33,7 @@ export class GarbageCollector implements Controller {
 
   constructor(context: ControllerContext) {
     this.#context = context;
-    this.#lookup = new OwnerLookup(context);
+    this.#lookup = new OwnerLookup(context, this.#graph);
   }
 
   start(): void {
@@ -47,7 +47,7 @@ export class GarbageCollector implements Controller {
     });
     this.#queue = queue;
     this.#graph = new OwnerGraph();
-    this.#lookup = new OwnerLookup(context);
+    this.#lookup = new OwnerLookup(context, this.#graph);
     this.#watch = new OwnerWatch({
       context,
       graph: this.#graph,
@@ -89,7 +89,14 @@ export class GarbageCollector implements Controller {
   }
 
   async #read(name: ObjectName): Promise<Item | undefined> {
-    const store = this.#context.stores.store(name.group, name.resource);
+    let store: ResourceStore;
+    try {
+      store = this.#context.stores.store(name.group, name.resource);
+    } catch (error) {
+      // Its CRD has gone.
+      if (hasStatus(error, 404)) return undefined;
+      throw error;
+    }
     const found = await findObject(store, name.namespace, name.name);
     const metadata = found?.decodeSparsely().metadata;
     return metadata?.uid ? { ...name, store, uid: metadata.uid, metadata } : undefined;

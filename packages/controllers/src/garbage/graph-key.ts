@@ -14,14 +14,15 @@ export function resourceKeyOf({ group, resource }: Pick<ResourceTable, "group" |
   return `${group}/${resource}`;
 }
 
-/** The key of an object; names hold no `|`. */
+/** The key of an object; only its name may hold a `|`, as those of RBAC do. */
 export function graphKeyOf(resourceKey: string, namespace: string, name: string): string {
   return `${resourceKey}|${namespace}|${name}`;
 }
 
 /** The inverse of graphKeyOf. */
 export function parseGraphKey(key: string): ObjectName {
-  const [resourceKey = "", namespace = "", name = ""] = key.split("|");
+  const [resourceKey = "", namespace = "", ...parts] = key.split("|");
+  const name = parts.join("|");
   const slash = resourceKey.indexOf("/");
   return { group: resourceKey.slice(0, slash), resource: resourceKey.slice(slash + 1), namespace, name };
 }

@@ -17,10 +17,20 @@ export interface Dependent {
   readonly isDeletingDependents: boolean;
 }
 
+/** An owner whose deletion was observed. */
+export interface DeletedOwner {
+  readonly group: string;
+  readonly kind: string;
+  /** Empty if it was cluster-scoped. */
+  readonly namespace: string;
+}
+
 /** Dependents by owner uid, as last observed. */
 export class OwnerGraph {
   readonly #byKey = new Map<string, Dependent>();
   readonly #byOwner = new Map<string, Set<Dependent>>();
+  /** By uid. Bound: an entry goes with its last dependent. */
+  readonly #deleted = new Map<string, DeletedOwner>();
 
   get size(): number {
     return this.#byKey.size;
@@ -32,23 +42,39 @@ export class OwnerGraph {
 
   /** Replaces the object's entry. */
   set(dependent: Dependent): void {
-    this.remove(dependent.key);
+    const known = this.#byKey.get(dependent.key);
     this.#byKey.set(dependent.key, dependent);
     for (const { uid } of dependent.owners) {
       const siblings = this.#byOwner.get(uid);
       if (siblings) siblings.add(dependent);
       else this.#byOwner.set(uid, new Set([dependent]));
     }
+    if (known && known !== dependent) this.#unlink(known);
   }
 
   remove(key: string): void {
     const known = this.#byKey.get(key);
     if (!known) return;
     this.#byKey.delete(key);
+    this.#unlink(known);
+  }
+
+  /** Remembered for as long as the owner has dependents. */
+  markDeleted(uid: string, owner: DeletedOwner): void {
+    if (this.#byOwner.has(uid)) this.#deleted.set(uid, owner);
+  }
+
+  findDeleted(uid: string): DeletedOwner | undefined {
+    return this.#deleted.get(uid);
+  }
+
+  #unlink(known: Dependent): void {
     for (const { uid } of known.owners) {
       const siblings = this.#byOwner.get(uid);
       siblings?.delete(known);
-      if (siblings?.size === 0) this.#byOwner.delete(uid);
+      if (siblings?.size !== 0) continue;
+      this.#byOwner.delete(uid);
+      this.#deleted.delete(uid);
     }
   }
 

@@ -1,7 +1,7 @@
 /**
  * Classifies owner references: solid (the owner exists), dangling (it does not, or has another uid), or
  * waiting (it is in foreground deletion). The watch cache is used if it has the owner; that an owner is
- * absent is always confirmed with the store.
+ * absent is confirmed with the store for as long as its kind is served.
  */
 
 import { BoundedCache } from "@quorate/base";
@@ -10,6 +10,7 @@ import type { StoredObject } from "@quorate/registry";
 import { parseApiVersion, type ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { findObject } from "../write-as-server.ts";
+import type { OwnerGraph } from "./owner-graph.ts";
 
 /** The finalizer of foreground deletion. */
 export const FOREGROUND = "foregroundDeletion";
@@ -29,18 +30,17 @@ export interface ClassifiedOwners {
 /** Classifies owner references, with a bounded cache of absent owners. */
 export class OwnerLookup {
   readonly #context: ControllerContext;
+  readonly #graph: OwnerGraph;
   readonly #absent = new BoundedCache<string, true>(ABSENT_MAX);
 
-  constructor(context: ControllerContext) {
+  constructor(context: ControllerContext, graph: OwnerGraph) {
     this.#context = context;
+    this.#graph = graph;
   }
 
-  /** The resource of a reference; throws if no resource of that kind is served (it may be later). */
-  resourceOf({ apiVersion, kind }: Pick<OwnerReference, "apiVersion" | "kind">): ResourceTable {
+  #findResource({ apiVersion, kind }: OwnerReference): ResourceTable | undefined {
     const parsed = parseApiVersion(apiVersion);
-    const resource = parsed && this.#context.schema.findResourceOfKind(parsed.group, parsed.version, kind);
-    if (!resource) throw new Error(`no resource of kind ${kind} in ${apiVersion} is served`);
-    return resource;
+    return parsed && this.#context.schema.findResourceOfKind(parsed.group, parsed.version, kind);
   }
 
   /** Undefined: a cluster-scoped object references a namespaced owner, which can't be resolved. */
@@ -52,7 +52,13 @@ export class OwnerLookup {
       [state in keyof ClassifiedOwners]: OwnerReference[];
     };
     for (const owner of owners) {
-      const resource = this.resourceOf(owner);
+      const resource = this.#findResource(owner);
+      if (!resource && this.#wasDeleted(namespace, owner)) {
+        classified.dangling.push(owner);
+        continue;
+      }
+      // It may be served later.
+      if (!resource) throw new Error(`no resource of kind ${owner.kind} in ${owner.apiVersion} is served`);
       if (resource.namespaced && namespace === "") return undefined;
       classified[await this.#stateOf(resource, resource.namespaced ? namespace : "", owner)].push(owner);
     }
@@ -62,9 +68,8 @@ export class OwnerLookup {
   /** Whether all owners are cached and none is waiting: the fast path, with nothing to do. */
   async areSolidInCache(namespace: string, owners: readonly OwnerReference[]): Promise<boolean> {
     for (const owner of owners) {
-      const { apiVersion, kind, name, uid } = owner;
-      const parsed = parseApiVersion(apiVersion);
-      const resource = parsed && this.#context.schema.findResourceOfKind(parsed.group, parsed.version, kind);
+      const { name, uid } = owner;
+      const resource = this.#findResource(owner);
       if (!resource || (resource.namespaced && namespace === "")) return false;
       const store = this.#context.stores.store(resource.group, resource.resource);
       const found = await findObject(store, resource.namespaced ? namespace : "", name, true);
@@ -72,6 +77,13 @@ export class OwnerLookup {
       if (metadata?.uid !== uid || isWaiting(metadata)) return false;
     }
     return true;
+  }
+
+  /** For an owner that can't be looked up, since its CRD has gone too. */
+  #wasDeleted(namespace: string, { uid, apiVersion, kind }: OwnerReference): boolean {
+    const deleted = this.#graph.findDeleted(uid);
+    if (deleted?.kind !== kind || deleted.group !== parseApiVersion(apiVersion)?.group) return false;
+    return deleted.namespace === "" || deleted.namespace === namespace;
   }
 
   async #stateOf(

@@ -8,8 +8,8 @@ import { ObjectInformer, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { storedResources } from "../stored-resources.ts";
-import { graphKeyOf, resourceKeyOf } from "./graph-key.ts";
-import type { OwnerGraph } from "./owner-graph.ts";
+import { graphKeyOf, parseGraphKey, resourceKeyOf } from "./graph-key.ts";
+import type { DeletedOwner, OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN } from "./owner-lookup.ts";
 
 /** Events are many, short-lived, and own nothing. */
@@ -53,7 +53,9 @@ export class OwnerWatch {
   async untilCaughtUp(): Promise<boolean> {
     // Safety: one informer may begin to relist while another is awaited.
     while (!this.#isStopped) {
-      const behind = [...this.#followers.values()].filter((follower) => !follower.isCaughtUp());
+      const behind: ObjectInformer[] = [];
+      // Not over a copy: asking the informer of CRDs may add others.
+      for (const follower of this.#followers.values()) if (!follower.isCaughtUp()) behind.push(follower);
       if (behind.length === 0) return true;
       await Promise.all(behind.map((follower) => follower.untilCaughtUp()));
     }
@@ -74,11 +76,13 @@ export class OwnerWatch {
     wanted.delete(IGNORED);
     for (const [key, follower] of this.#followers) {
       if (wanted.has(key)) continue;
+      // The last deletions of its objects.
+      follower.pull();
       follower.stop();
       this.#followers.delete(key);
-      this.#options.graph.removeResource(key);
+      this.#removeResource(key);
     }
-    for (const [key, { group, resource }] of wanted) {
+    for (const [key, { group, resource, kind }] of wanted) {
       if (this.#followers.has(key)) continue;
       let isFirst = true;
       const findStore = () => stores.store(group, resource);
@@ -87,7 +91,7 @@ export class OwnerWatch {
         { store: findStore(), findStore, clock, log, skipsUnreadable: true, asStored: true },
         {
           seen: (object) => this.#seen(key, object),
-          gone: (object) => this.#gone(key, object),
+          gone: (object) => this.#gone(key, object, { group, kind, namespace: object.namespace }),
           restarted: () => {
             this.#watchServed();
             if (!isFirst) this.#enqueueAll(key);
@@ -100,10 +104,20 @@ export class OwnerWatch {
     }
   }
 
+  #removeResource(resourceKey: string): void {
+    const { graph, due } = this.#options;
+    graph.removeResource(resourceKey);
+    for (const [uid, key] of this.#waiting) {
+      if (resourceKeyOf(parseGraphKey(key)) === resourceKey) this.#waiting.delete(uid);
+      // Its blockers may have been among the resource's objects.
+      else due(key);
+    }
+  }
+
   /** Deletions may have been missed: all owner references are checked again. */
   #enqueueAll(resourceKey: string): void {
     const { graph, due } = this.#options;
-    graph.removeResource(resourceKey);
+    this.#removeResource(resourceKey);
     for (const { key } of graph.all()) due(key);
   }
 
@@ -134,7 +148,7 @@ export class OwnerWatch {
     if (isDeletingDependents || finalizers.includes(ORPHAN) || ownerReferences.length > 0) due(key);
   }
 
-  #gone(resourceKey: string, object: StoredObject): void {
+  #gone(resourceKey: string, object: StoredObject, deleted: DeletedOwner): void {
     if (resourceKey === CRDS) this.#watchServed();
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
@@ -144,6 +158,7 @@ export class OwnerWatch {
     if (graph.size === 0 && this.#waiting.size === 0) return;
     const uid = object.metadataValue("uid") ?? "";
     this.#waiting.delete(uid);
+    graph.markDeleted(uid, deleted);
     for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
   }
 
