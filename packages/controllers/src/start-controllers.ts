@@ -18,7 +18,7 @@ import { IdentityLease, type IdentityLeaseOptions, identityLeaseSweep } from "./
 import { LeaderControllers } from "./leader-controllers.ts";
 import type { Leadership } from "./leadership.ts";
 import { defaultServiceAccount } from "./namespace/default-service-account.ts";
-import { NamespaceDeletion } from "./namespace/namespace-deletion.ts";
+import { NamespaceDeletion, type SettleMs } from "./namespace/namespace-deletion.ts";
 import { rootCertificate } from "./namespace/root-ca-publisher.ts";
 import { PolicyStatus } from "./policies/policy-status.ts";
 import {
@@ -59,8 +59,7 @@ export interface ControllersOptions extends ControllerContext {
   readonly storesOf?: (controller: ControllerName) => ObjectStores;
   /** The aggregated API servers; absent: they are neither probed nor cleaned up. */
   readonly remote?: RemoteServers;
-  /** See NamespaceDeletion. */
-  readonly namespaceSettleMs: number;
+  readonly namespaceSettleMs: SettleMs;
 }
 
 /** The controllers of one member. */

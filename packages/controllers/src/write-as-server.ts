@@ -1,6 +1,6 @@
 /** Reads and writes of controllers, as the API server's own user: get, create if absent, and update. */
 import type { Clock } from "@quorate/base";
-import { formatTime, type KubernetesObject, StatusError } from "@quorate/object";
+import { formatTime, type KubernetesObject, notFound, type ObjectMeta, StatusError } from "@quorate/object";
 import type { ResourceStore, StoredObject, WriteContext } from "@quorate/registry";
 import type { SubresourceName } from "@quorate/schema";
 
@@ -46,6 +46,14 @@ export async function findObject(
     if (hasStatus(error, 404)) return undefined;
     throw error;
   }
+}
+
+/**
+ * Throws a 404 unless a cluster-scoped object still exists with this uid. Safety: while a former leader waits
+ * for a read, a namespace or CRD may be removed, created again and filled.
+ */
+export async function requireSameObject(store: ResourceStore, { name = "", uid }: ObjectMeta): Promise<void> {
+  if ((await store.get("", name)).metadataValue("uid") !== uid) throw notFound(store.resource, name);
 }
 
 /** Creates the object; undefined if it already exists. */

@@ -1,9 +1,19 @@
 import { setTimeout } from "node:timers/promises";
-import { expired, type JsonObject, type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
-import type { ObjectWatch } from "@quorate/registry";
+import {
+  expired,
+  type JsonObject,
+  type KubernetesObject,
+  type OwnerReference,
+  objectIn,
+  objectsIn,
+} from "@quorate/object";
+import type { ObjectWatch, StoredObject } from "@quorate/registry";
 import test from "ava";
 import { CrdController } from "../src/crd/crd-controller.ts";
+import { removeInstances } from "../src/crd/crd-finalizer.ts";
 import { GarbageCollector } from "../src/garbage/garbage-collector.ts";
+import { OwnerGraph } from "../src/garbage/owner-graph.ts";
+import { OwnerWatch } from "../src/garbage/owner-watch.ts";
 import { NamespaceDeletion } from "../src/namespace/namespace-deletion.ts";
 import { QuotaStatus } from "../src/quota/quota-status.ts";
 import { changeObject, serverContext } from "../src/write-as-server.ts";
@@ -47,7 +57,7 @@ async function define(plane: ControlPlane, object: KubernetesObject): Promise<vo
   await plane.until([...DEFINITIONS, "", object.metadata.name!], established);
 }
 
-function createWidget(plane: ControlPlane, name: string, metadata: JsonObject = {}): Promise<unknown> {
+function createWidget(plane: ControlPlane, name: string, metadata: JsonObject = {}): Promise<StoredObject> {
   const object = { kind: "Widget", apiVersion: "example.com/v1", metadata: { name, ...metadata } };
   return plane.store("example.com", "widgets").create(object, serverContext(plane.clock, "default"));
 }
@@ -219,6 +229,10 @@ test("a name that one CRD gives up goes to the one that waits for it", async (t)
   t.deepEqual(objectIn((await plane.until(at, established))!.status, "acceptedNames").shortNames, ["get"]);
 });
 
+/** As when somebody removes its finalizer. */
+const dropWidgetsCrd = (plane: ControlPlane) =>
+  plane.kv.deleteRange({ key: Buffer.from(`/registry/${DEFINITIONS.join("/")}/widgets.example.com`) });
+
 /** Lets `change` alter the next watch of CRDs. */
 function onNextWatch(plane: ControlPlane, change: (watch: ObjectWatch) => ObjectWatch): void {
   const store = plane.store(...DEFINITIONS);
@@ -262,7 +276,7 @@ test("the names of a CRD that was deleted during a relist are free", async (t) =
   t.teardown(() => controller.stop());
   await define(plane, definition("widgets", "Widget"));
   watch.fail(expired("compacted"));
-  await plane.kv.deleteRange({ key: Buffer.from(`/registry/${DEFINITIONS.join("/")}/widgets.example.com`) });
+  await dropWidgetsCrd(plane);
   await define(plane, definition("gadgets", "Widget"));
   t.is(plane.store("example.com", "gadgets").resource.kind, "Widget");
 });
@@ -293,4 +307,80 @@ test("a quota is released by the objects of a CRD that was deleted and created a
     .store("example.com", "widgets")
     .delete("default", "a", {}, serverContext(plane.clock, "default"));
   t.truthy(await untilUsed("0"));
+});
+
+test("a finalizer that stalls spares the objects of a CRD that was created again", async (t) => {
+  const plane = await start(t);
+  await define(plane, definition("widgets", "Widget"));
+  const terminating = (await remove(plane, "widgets.example.com")).object;
+  await plane.until([...DEFINITIONS, "", "widgets.example.com"], (current) => current === undefined);
+  await define(plane, definition("widgets", "Widget"));
+  await createWidget(plane, "new");
+  await t.throwsAsync(removeInstances(plane, plane.store(...DEFINITIONS), terminating), { code: "NotFound" });
+  t.truthy(await plane.find("example.com", "widgets", "default", "new"));
+});
+
+function createConfigMap(plane: ControlPlane, name: string, ownerReferences?: OwnerReference[]) {
+  const metadata = { name, namespace: "default", ...(ownerReferences && { ownerReferences }) };
+  return plane.create("", "configmaps", { kind: "ConfigMap", apiVersion: "v1", metadata });
+}
+
+function referenceTo(object: StoredObject) {
+  const { apiVersion, kind, metadata } = object.decode();
+  return { apiVersion, kind, name: object.name, uid: metadata.uid!, blockOwnerDeletion: true };
+}
+
+async function startWithCollector(t: Parameters<typeof controlPlane>[0]): Promise<ControlPlane> {
+  const plane = await start(t);
+  const collector = new GarbageCollector(plane);
+  collector.start();
+  t.teardown(() => collector.stop());
+  await define(plane, definition("widgets", "Widget"));
+  return plane;
+}
+
+test("the dependents of a CRD's objects are collected, though the CRD goes first", async (t) => {
+  const plane = await startWithCollector(t);
+  const owner = referenceTo(await createWidget(plane, "owner"));
+  const names = Array.from({ length: 100 }, (_, i) => `c${i}`);
+  for (const name of names) await createConfigMap(plane, name, [owner]);
+  await createConfigMap(plane, "unknown", [{ ...owner, uid: "never seen", kind: "Gadget" }]);
+  await remove(plane, "widgets.example.com");
+  for (const name of names) await plane.until(["", "configmaps", "default", name], (left) => !left);
+  t.truthy(await plane.find("", "configmaps", "default", "unknown"));
+});
+
+test("a foreground deletion ends when its last blocker's CRD is gone", async (t) => {
+  const plane = await startWithCollector(t);
+  const ownerReferences = [referenceTo(await createConfigMap(plane, "owner"))];
+  await createWidget(plane, "held", { ownerReferences, finalizers: ["example.com/hold"] });
+  const context = serverContext(plane.clock, "default");
+  await plane
+    .store("", "configmaps")
+    .delete("default", "owner", { propagationPolicy: "Foreground" }, context);
+  await plane.until(
+    ["example.com", "widgets", "default", "held"],
+    (one) => !!one?.metadata.deletionTimestamp,
+  );
+  await setTimeout(50);
+  await dropWidgetsCrd(plane);
+  t.is(await plane.until(["", "configmaps", "default", "owner"], (left) => !left), undefined);
+});
+
+test("the owner graph has not synced before it has the objects of a new CRD", async (t) => {
+  const plane = await controlPlane(t);
+  const graph = new OwnerGraph();
+  const watch = new OwnerWatch({ context: plane, graph, due() {} });
+  // Its informer of CRDs is not woken.
+  onNextWatch(plane, (opened) => Object.assign(opened, { onReady() {} }));
+  watch.start();
+  await watch.untilCaughtUp();
+  const controller = new CrdController(plane);
+  controller.start();
+  t.teardown(() => Promise.all([controller.stop(), watch.stop()]));
+  await define(plane, definition("widgets", "Widget"));
+  const owner = referenceTo(await createConfigMap(plane, "owner"));
+  await createWidget(plane, "owned", { ownerReferences: [owner] });
+  await watch.untilCaughtUp();
+  t.is(graph.dependentsOf(owner.uid).length, 1);
 });

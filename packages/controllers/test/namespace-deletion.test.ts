@@ -129,3 +129,54 @@ test("what another API server keeps goes first, and one that does not say holds 
   await plane.until(["", "namespaces", "", "one"], (current) => current === undefined);
   t.is(kept.size, 0);
 });
+
+for (const moment of ["before its list", "after its list"]) {
+  test(`a pass that stalls ${moment} spares a namespace that was created again`, async (t) => {
+    const plane = await controlPlane(t);
+    const recreate = async () => {
+      for (const key of ["configmaps/again/content", "namespaces/again"])
+        await plane.kv.deleteRange({ key: Buffer.from(`/registry/${key}`) });
+      await createNamespace(plane, "again");
+      await createConfigMap(plane, "again");
+    };
+    await recreate();
+    const store = plane.store("", "configmaps");
+    const deleteCollection = store.deleteCollection.bind(store);
+    const called = Promise.withResolvers<void>();
+    store.deleteCollection = async (list, options, context) => {
+      called.resolve();
+      if (moment === "before its list") await recreate();
+      const confirmList = () => context.confirmList?.().then(recreate) ?? recreate();
+      return deleteCollection(
+        list,
+        options,
+        moment === "after its list" ? { ...context, confirmList } : context,
+      );
+    };
+    await deleteNamespace(plane, "again");
+    const controller = new NamespaceDeletion(plane, { settleMs: async () => 0 });
+    controller.start();
+    await called.promise;
+    await controller.stop();
+    t.truthy(await plane.find("", "configmaps", "again", "content"));
+    t.is((await plane.find("", "namespaces", "", "again"))?.status?.phase, "Active");
+  });
+}
+
+test("an object that is committed after the first pass has listed goes too", async (t) => {
+  const plane = await controlPlane(t);
+  await createNamespace(plane, "late");
+  const store = plane.store("", "configmaps");
+  const { list } = store;
+  store.list = async (options) => {
+    store.list = list;
+    const found = await store.list(options);
+    await createConfigMap(plane, "late");
+    return found;
+  };
+  start(t, plane);
+  await deleteNamespace(plane, "late");
+  await plane.until(["", "namespaces", "", "late"], (namespace) => namespace === undefined);
+  t.is(store.list, list);
+  t.is(await plane.find("", "configmaps", "late", "content"), undefined);
+});

@@ -123,6 +123,11 @@ export interface WriteContext extends Omit<StrategyContext, "gates"> {
   readonly committed?: (took: CommitTimes | undefined) => void;
   /** Spreads a large write over several turns of the event loop; absent: it runs in one go. */
   readonly pacer?: Pacer;
+  /**
+   * deleteCollection calls it after its list, and fails if it throws. It then deletes only the objects that
+   * it listed, and no later ones with their names.
+   */
+  readonly confirmList?: () => Promise<void>;
 }
 
 /** Options of an update. */

@@ -4,7 +4,7 @@ import { hasCondition } from "@quorate/crd";
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ResourceStore, StoredObject } from "@quorate/registry";
 import type { ControllerContext } from "../controller.ts";
-import { changeObject, hasStatus, serverContext } from "../write-as-server.ts";
+import { changeObject, hasStatus, requireSameObject, serverContext } from "../write-as-server.ts";
 
 /** The finalizer that the API server adds when a CRD is deleted. */
 export const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
@@ -20,7 +20,7 @@ export async function removeInstances(
   const { clock } = context;
   const crd = object.decode();
   if (hasCondition(crd, "Established")) {
-    const left = await deleteAll(context, crd);
+    const left = await deleteAll(context, crds, crd);
     if (left > 0) {
       await markInProgress(context, crds, crd);
       return HELD_MS;
@@ -41,7 +41,11 @@ export async function removeInstances(
 }
 
 /** Deletes the custom resources; returns how many remain. */
-async function deleteAll({ stores, clock }: ControllerContext, crd: KubernetesObject): Promise<number> {
+async function deleteAll(
+  { stores, clock }: ControllerContext,
+  crds: ResourceStore,
+  crd: KubernetesObject,
+): Promise<number> {
   const group = stringIn(crd.spec, "group");
   const plural = stringIn(objectIn(crd.status, "acceptedNames"), "plural");
   let instances: ResourceStore;
@@ -57,7 +61,8 @@ async function deleteAll({ stores, clock }: ControllerContext, crd: KubernetesOb
   const all = { namespace: "" };
   const { items } = await instances.list(all);
   if (items.length === 0) return 0;
-  await instances.deleteCollection(all, {}, serverContext(clock, ""));
+  const confirmList = () => requireSameObject(crds, crd.metadata);
+  await instances.deleteCollection(all, {}, { ...serverContext(clock, ""), confirmList });
   return (await instances.list(all)).items.length;
 }
 

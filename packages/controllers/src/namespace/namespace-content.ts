@@ -10,7 +10,7 @@ import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import type { RemoteResource, RemoteServers } from "../remote-servers.ts";
 import { storedResources } from "../stored-resources.ts";
-import { hasStatus, serverContext } from "../write-as-server.ts";
+import { hasStatus, requireSameObject, serverContext } from "../write-as-server.ts";
 import type { ContentResult } from "./namespace-conditions.ts";
 
 /** The result of a pass, and the requeue delay in seconds (0: nothing remains). */
@@ -31,6 +31,14 @@ interface Tally {
   readonly errors: string[];
   readonly undiscovered: string[];
   estimateSeconds: number;
+}
+
+/** The namespace that is emptied. */
+interface Target {
+  readonly namespace: string;
+  readonly deletedAtMs: number;
+  /** Throws a 404 if the name is no longer this namespace's. */
+  readonly confirm: () => Promise<void>;
 }
 
 function isPods({ group, resource }: ResourceTable): boolean {
@@ -55,15 +63,14 @@ async function graceSeconds(pods: readonly StoredObject[], deletedAtMs: number, 
 async function emptyResource(
   { stores, clock }: ControllerContext,
   resource: ResourceTable,
-  namespace: string,
-  deletedAtMs: number,
+  { namespace, deletedAtMs, confirm }: Target,
   tally: Tally,
 ): Promise<void> {
   const store = stores.store(resource.group, resource.resource);
   const found = await listAll(store, namespace);
   if (found.length === 0) return;
   const estimate = isPods(resource) ? await graceSeconds(found, deletedAtMs, clock.wallMs()) : 0;
-  const context = serverContext(clock, namespace);
+  const context = { ...serverContext(clock, namespace), confirmList: confirm };
   await store.deleteCollection({ namespace }, { propagationPolicy: "Background" }, context);
   const left: Finalizers[] = [];
   for await (const object of timeSliced(await listAll(store, namespace))) {
@@ -96,13 +103,18 @@ function countLeft(
 }
 
 /** Deletes the content in aggregated API servers. */
-async function emptyRemote(remote: RemoteServers, namespace: string, tally: Tally): Promise<void> {
+async function emptyRemote(
+  remote: RemoteServers,
+  { namespace, confirm }: Target,
+  tally: Tally,
+): Promise<void> {
   const { known, unknown } = await remote.namespaced();
   tally.undiscovered.push(...unknown);
   tally.errors.push(...unknown.map((one) => `discovery failed for ${one}`));
   await Promise.all(
     known.map(async (resource) => {
       try {
+        await confirm();
         const left = (await remote.empty(resource, namespace)).map(({ metadata }) => metadata.finalizers);
         countLeft(left, { ...resource, namespace }, 0, tally);
       } catch (error) {
@@ -115,31 +127,28 @@ async function emptyRemote(remote: RemoteServers, namespace: string, tally: Tall
 async function attempt(
   context: ControllerContext,
   resource: ResourceTable,
-  namespace: string,
-  deletedAtMs: number,
+  target: Target,
   tally: Tally,
 ): Promise<void> {
   try {
-    await emptyResource(context, resource, namespace, deletedAtMs, tally);
+    await emptyResource(context, resource, target, tally);
   } catch (error) {
-    // A CRD may have been deleted during the pass, and its custom resources with it.
+    // The namespace may have been removed during the pass, or a CRD with its custom resources.
     if (!hasStatus(error, 404)) tally.errors.push(messageOf(error));
   }
 }
 
-/** When the namespace was deleted, and the aggregated API servers that may store objects in it. */
-export interface EmptiedNamespace {
-  readonly deletionTimestamp: string;
-  readonly remote: RemoteServers | undefined;
-}
-
-/** One pass. */
+/** One pass over a terminating namespace. `remote`: aggregated API servers that may store objects in it. */
 export async function deleteNamespaceContent(
   context: ControllerContext,
-  namespace: string,
-  { deletionTimestamp, remote }: EmptiedNamespace,
+  metadata: ObjectMeta,
+  remote: RemoteServers | undefined,
 ): Promise<ContentPass> {
-  const deletedAtMs = parseTime(deletionTimestamp);
+  const target: Target = {
+    namespace: metadata.name!,
+    deletedAtMs: parseTime(metadata.deletionTimestamp!),
+    confirm: () => requireSameObject(context.stores.store("", "namespaces"), metadata),
+  };
   const tally: Tally = {
     remaining: [],
     finalizers: new Map(),
@@ -149,13 +158,13 @@ export async function deleteNamespaceContent(
   };
   const resources = storedResources(context.schema, ["list", "delete"]).filter((one) => one.namespaced);
   const pods = resources.find(isPods);
-  if (pods) await attempt(context, pods, namespace, deletedAtMs, tally);
+  if (pods) await attempt(context, pods, target, tally);
   if (tally.remaining.length === 0 && tally.errors.length === 0) {
     // Concurrently: the reads share a ReadIndex round, the deletions a log batch. Bound: the resources.
     const others = resources.filter((resource) => resource !== pods);
     await Promise.all([
-      ...others.map((resource) => attempt(context, resource, namespace, deletedAtMs, tally)),
-      ...(remote ? [emptyRemote(remote, namespace, tally)] : []),
+      ...others.map((resource) => attempt(context, resource, target, tally)),
+      ...(remote ? [emptyRemote(remote, target, tally)] : []),
     ]);
   }
   return { result: tally, estimateSeconds: tally.estimateSeconds };

@@ -17,10 +17,12 @@ import { changeObject, findObject, serverContext } from "../write-as-server.ts";
 import { updateNamespaceConditions } from "./namespace-conditions.ts";
 import { type ContentPass, deleteNamespaceContent } from "./namespace-content.ts";
 
+/** How long after a namespace's deletion the first pass begins. A function must not reject. */
+export type SettleMs = number | (() => Promise<number>);
+
 /** Options of the namespace controller. */
 export interface NamespaceDeletionOptions {
-  /** How long after the deletion the first pass begins. */
-  readonly settleMs: number;
+  readonly settleMs: SettleMs;
   /** Their objects in the namespace are deleted too; absent: no API aggregation. */
   readonly remote?: RemoteServers | undefined;
 }
@@ -61,7 +63,10 @@ export class NamespaceDeletion implements Controller {
       { store: this.#namespaces, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {
-          if (object.metadataValue("deletionTimestamp")) queue.addAfter(object.name, this.#options.settleMs);
+          if (!object.metadataValue("deletionTimestamp")) return;
+          const { settleMs } = this.#options;
+          if (typeof settleMs === "number") queue.addAfter(object.name, settleMs);
+          else void settleMs().then((ms) => queue.addAfter(object.name, ms));
         },
         gone: (object) => this.#attempts.delete(object.name),
       },
@@ -74,24 +79,28 @@ export class NamespaceDeletion implements Controller {
     await this.#queue?.stop();
   }
 
-  /** One pass; returns the requeue delay in milliseconds. */
+  /** Returns the requeue delay in milliseconds. */
   async #sync(name: string): Promise<number | undefined> {
     const found = await findObject(this.#namespaces, "", name);
     const namespace = found?.decode();
-    const { deletionTimestamp } = namespace?.metadata ?? {};
-    if (!namespace || !deletionTimestamp) return undefined;
+    if (!namespace?.metadata.deletionTimestamp) return undefined;
     if (stringsIn(namespace.spec, "finalizers").length === 0) return this.#remove(namespace);
-    const pass = await deleteNamespaceContent(this.#context, name, {
-      deletionTimestamp,
-      remote: this.#options.remote,
-    });
-    await this.#writeStatus(namespace, pass);
-    const { remaining, errors } = pass.result;
-    if (errors.length > 0) throw new Error(errors.join(", "));
-    if (remaining.length > 0) return this.#requeueMs(name);
+    // Safety: a create that was admitted just before the deletion may not have been committed when the first
+    // pass lists. It is once the status has been written.
+    const isEmpty = (await this.#pass(namespace, this.#options.remote)) && (await this.#pass(namespace));
+    if (!isEmpty) return this.#requeueMs(name);
     this.#attempts.delete(name);
     await this.#finalize(namespace);
     return undefined;
+  }
+
+  /** Deletes the content and writes the status; returns whether nothing remains. */
+  async #pass(namespace: KubernetesObject, remote?: RemoteServers): Promise<boolean> {
+    const pass = await deleteNamespaceContent(this.#context, namespace.metadata, remote);
+    await this.#writeStatus(namespace, pass);
+    const { remaining, errors } = pass.result;
+    if (errors.length > 0) throw new Error(errors.join(", "));
+    return remaining.length === 0;
   }
 
   #requeueMs(name: string): number {

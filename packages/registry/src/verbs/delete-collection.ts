@@ -21,6 +21,8 @@ export async function deleteCollection(
   context: WriteContext,
 ): Promise<ListResult> {
   const result = await environment.reader.list(list);
+  const { confirmList } = context;
+  await confirmList?.();
   let at = 0;
   const work = async (): Promise<void> => {
     for (;;) {
@@ -34,11 +36,13 @@ export async function deleteCollection(
         await deleteObject(environment, {
           namespace,
           name,
-          options,
+          options: confirmList ? { ...options, preconditions: { uid: item.metadataValue("uid") } } : options,
           context: { ...context, namespace, pacer },
         });
       } catch (error) {
-        if (!(error instanceof StatusError && error.status.code === 404)) throw error;
+        if (!(error instanceof StatusError)) throw error;
+        const isReplaced = confirmList && error.status.reason === "Conflict";
+        if (error.status.code !== 404 && !isReplaced) throw error;
       }
     }
   };

@@ -2,6 +2,7 @@
  * Starts the API server from MemberOptions and reloads its certificates. Shared by members with a built-in
  * store and with an external etcd.
  */
+
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
@@ -17,6 +18,7 @@ import {
   type ServiceAccountKeys,
 } from "@quorate/cluster-pki/read-credentials";
 import { RenewedFiles } from "@quorate/cluster-pki/renewed-files";
+import type { SettleMs } from "@quorate/controllers";
 import { identityLeaseName, type Leadership } from "@quorate/controllers";
 import { checkPortFree } from "@quorate/host/port-probe";
 import type { Kv } from "@quorate/mvcc";
@@ -26,7 +28,7 @@ import { type Logger, levelOfVerbosity } from "./member-log.ts";
 import type { KubeletFiles, MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
 
-/** How long other members may still see a deleted namespace as active. */
+/** How long other members and API workers may still see a deleted namespace as active. */
 export const SETTLE_MS = 1_000;
 /** How long the store may take to respond before a warning is logged. */
 const NOTE_MS = 5_000;
@@ -56,7 +58,7 @@ export interface MemberStore {
   /** The stores of --etcd-servers-overrides. */
   readonly overrides?: OverrideConnections;
   readonly leadership: Leadership;
-  readonly namespaceSettleMs: number;
+  readonly namespaceSettleMs: SettleMs;
   /** See ServingRules. */
   readonly hasPeers?: boolean;
   readonly storeMetrics?: (delays?: readonly number[]) => Promise<string>;

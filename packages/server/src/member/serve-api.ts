@@ -9,6 +9,7 @@ import { alwaysAllowAuthorizer, ServiceAccountTokens } from "@quorate/auth";
 import type { Log } from "@quorate/base";
 import { type Clock, type Random, startTimer } from "@quorate/base";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
+import type { SettleMs } from "@quorate/controllers";
 import {
   type AuthenticationInfo,
   type ControllerName,
@@ -69,7 +70,7 @@ export interface ServeApiOptions extends ApiServerSettings, ControllerSettings {
   readonly identity?: Omit<IdentityLeaseOptions, "address">;
   /** How long it keeps serving, unready, before it stops. */
   readonly shutdownDelayMs?: number;
-  readonly namespaceSettleMs: number;
+  readonly namespaceSettleMs: SettleMs;
   /** `delays` are the event loop delays of the API workers, in seconds, if there are workers. */
   readonly storeMetrics?: (delays?: readonly number[]) => Promise<string>;
   /** See ApiServerDependencies. */

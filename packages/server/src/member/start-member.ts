@@ -123,10 +123,12 @@ async function openApi(
   });
   await overrides?.untilResponding(replica.kv);
   const { members } = await replica.status();
+  // Members may be added later.
+  const isAlone = async () => (await replica.status().catch(() => undefined))?.members.length === 1;
   return serveMemberApi(options, credentials, log, {
     kv: replica.kv,
     leadership: leaders,
-    namespaceSettleMs: members.length > 1 ? SETTLE_MS : 0,
+    namespaceSettleMs: async () => (!workers && (await isAlone()) ? 0 : SETTLE_MS),
     hasPeers: members.length > 1,
     workers,
     overrides,
