@@ -55,3 +55,15 @@ test("for two minutes, only the run of a changed object is compressed again", as
   clock.advance(120_000);
   t.is(clock.pendingTimers(), 0);
 });
+
+test("several runs are being compressed while the first is awaited, but not all", async (t) => {
+  const items = Array.from({ length: 40 }, () => objectOf(100_000));
+  let encoded = 0;
+  const encode = (start: number, end: number) => {
+    encoded += end - start;
+    return [Buffer.from(items[start]!.message!)];
+  };
+  const [, first] = new DeflatedItems(new ManualClock()).gzip("v1", { head, items, tail, encode });
+  await first;
+  t.is(encoded, 7);
+});

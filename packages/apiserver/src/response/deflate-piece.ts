@@ -11,8 +11,11 @@ const OPTIONS = {
   // A piece's output is read at once when it is whole.
   readableHighWaterMark: 2 ** 30,
 };
-/** Bound: the log's syncs need the other two threads of the pool. */
-const STREAMS_MAX = 2;
+/**
+ * A stream finishes one piece in each turn of the event loop, and a busy server has few turns. Bound: the
+ * log's syncs queue behind these pieces in the pool, for a few milliseconds at most.
+ */
+export const STREAMS_MAX = 8;
 const NOTHING = Buffer.alloc(0);
 
 let streams: DeflateRaw[] = [];

@@ -10,7 +10,7 @@ import { BytePool, type Clock } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
 import type { StoredObject } from "@quorate/registry";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
-import { deflatePiece } from "./deflate-piece.ts";
+import { deflatePiece, STREAMS_MAX } from "./deflate-piece.ts";
 import { GZIP_HEAD, gzipTail } from "./gzip-frame.ts";
 import type { Chunk } from "./send-chunks.ts";
 
@@ -53,15 +53,19 @@ export class DeflatedItems {
     this.#clock = clock;
   }
 
-  /** The list as one gzip stream. */
+  /** The list as one gzip stream. Runs are compressed ahead, one for each stream. */
   *gzip(form: string, list: EncodedList): Generator<Chunk> {
     let [checksum, length] = [0, 0];
+    const ahead: Promise<Buffer>[] = [];
     yield GZIP_HEAD;
     for (const run of this.#runsOf(form, list)) {
       checksum = joinCrc32(checksum, run.checksum, run.shift);
       length += run.length;
-      yield run.deflated;
+      // The sender gets the error, unless the client has gone by then.
+      run.deflated.catch(() => undefined);
+      if (ahead.push(run.deflated) === STREAMS_MAX) yield ahead.shift()!;
     }
+    yield* ahead;
     yield gzipTail(checksum, length);
   }
 
