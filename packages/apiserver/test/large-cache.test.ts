@@ -1,7 +1,9 @@
 import { createGunzip, gunzipSync } from "node:zlib";
 import { SystemClock, seededRandom } from "@quorate/base";
+import { yamlText } from "@quorate/codec/yaml";
 import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
+import { goJson } from "@quorate/object";
 import { openObjectStores } from "@quorate/registry";
 import test from "ava";
 import { ApiClient } from "./support/api-client.ts";
@@ -69,6 +71,27 @@ test("a cache of deltas serves the same bytes as one of whole objects", async (t
     const unzipped = zipped.headers["content-encoding"] ? gunzipSync(zipped.bytes) : zipped.bytes;
     const same = [plain.bytes, unzipped].map((bytes) => bytes.equals(expected.bytes));
     t.deepEqual([expected.status, ...same], [200, true, true], `${rest} as ${accept}`);
+  }
+
+  // Indented JSON and YAML are written entry by entry.
+  const asTable = TABLE.accept.slice("application/json".length);
+  const forms = [
+    [AS_METADATA, ""],
+    [asTable, ""],
+    [asTable, "&includeObject=None"],
+    [asTable, "&includeObject=Object&limit=5"],
+    [asTable, "&labelSelector=absent"],
+  ];
+  for (const [form, query] of forms) {
+    const get = (type: string, pretty: boolean) =>
+      large.admin.get(`${PODS}?pretty=${pretty}${query}`, { accept: `application/${type}${form}` });
+    const { json } = await get("json", false);
+    const [indented, yaml] = [await get("json", true), await get("yaml", false)];
+    t.true(
+      String(indented.bytes) === goJson(json, 2) && String(yaml.bytes) === yamlText(json),
+      form! + query,
+    );
+    if (query === "") t.is(indented.headers["content-length"], undefined);
   }
 
   const watched = async ({ admin }: typeof whole, accept: string, isGzip = false) => {

@@ -2,7 +2,6 @@
  * Writes objects and lists as the client wants them: JSON, YAML or protobuf; as they are, as Table or as
  * PartialObjectMetadata.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Clock } from "@quorate/base";
 import { STREAMED_BYTES_MAX } from "@quorate/flow";
 import { BLOCK_BYTES_MAX } from "@quorate/http2";
@@ -13,7 +12,7 @@ import {
   type KubernetesObject,
   type Status,
 } from "@quorate/object";
-import type { ByteSource, ListResult, StoredObject } from "@quorate/registry";
+import { afterTimeSlice, type ByteSource, type ListResult, type StoredObject } from "@quorate/registry";
 import {
   encodeProtobuf,
   protobufListFrame,
@@ -39,12 +38,11 @@ import { type ListBody, RepeatedLists } from "./repeated-lists.ts";
 import { PARTIAL, partialJson, ResourceCodec } from "./resource-codec.ts";
 import { type Chunk, type ChunkedBody, sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
-import { prettyListChunks, yamlListChunks } from "./text-list-chunks.ts";
+import { prettyListChunks, textListOf, yamlListChunks } from "./text-list-chunks.ts";
 
 /** Bound: bytes of objects that are converted to JSON in one turn. */
 const CONVERTED_BYTES_MAX = 1 << 20;
-/** Bound: how long objects are encoded to protobuf before other work may run. */
-const ENCODING_MS = 1;
+/** Bound: objects that are encoded to protobuf between two looks at the time slice. */
 const ENCODED_AT_ONCE = 64;
 const NO_FRAME = { head: Buffer.alloc(0), tail: Buffer.alloc(0) };
 /** A body in pieces, with its length where that is known. */
@@ -186,9 +184,10 @@ export class Representation {
   ): Promise<void> {
     exchange.timing.enter(STAGE.work);
     exchange.audit?.respondedWith(() => listObject(result, codec));
-    const text = textList(result, codec, media);
-    if (text !== undefined) return this.#sendChunks(exchange, media, joined(text));
     if (media.encoding === "yaml" || media.pretty) {
+      const list = textListOf(codec, result, media, () => this.tableOptions(exchange, media));
+      const chunksOf = media.encoding === "yaml" ? yamlListChunks : prettyListChunks;
+      if (list) return this.#sendChunks(exchange, media, joined(chunksOf(list)));
       const chunks = await Promise.all(this.#listChunks(exchange, result, codec, media).chunks);
       const json = Buffer.concat(chunks).subarray(0, -1);
       return this.#sendWhole(
@@ -262,12 +261,9 @@ export class Representation {
   async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<ListBody> {
     const isPartial = media.form !== "";
     const messages: ByteSource[] = [];
-    let since = performance.now();
     for (const item of result.items) {
       messages.push(codec.listedMessage(item, isPartial));
-      if (messages.length % ENCODED_AT_ONCE !== 0 || performance.now() - since < ENCODING_MS) continue;
-      await nextTurn();
-      since = performance.now();
+      if (messages.length % ENCODED_AT_ONCE === 0) await afterTimeSlice();
     }
     const kind = isPartial ? { ...PARTIAL_LIST, version: media.metaVersion } : codec.listKind;
     const frameOf = (list: ListResult) => protobufListFrame(this.#schema, kind, listMetadata(list), messages);
@@ -308,17 +304,6 @@ function listObject(result: ListResult, codec: ResourceCodec): KubernetesObject 
   const metadata = listMetadata(result) as KubernetesObject["metadata"];
   const items = result.items.map((item) => codec.decode(item));
   return { kind, apiVersion: codec.apiVersion, metadata, items } as unknown as KubernetesObject;
-}
-
-/** A list as indented JSON or YAML; undefined for other formats. */
-function textList(
-  result: ListResult,
-  codec: ResourceCodec,
-  { form, encoding, pretty }: MediaType,
-): Generator<Chunk> | undefined {
-  if (form !== "") return undefined;
-  if (encoding === "yaml") return yamlListChunks(codec, result);
-  return encoding === "json" && pretty ? prettyListChunks(codec, result) : undefined;
 }
 
 /** A body of one chunk has a known length; buffering more chunks to learn it does not pay. */

@@ -2,7 +2,6 @@
  * Table responses: what `kubectl get` requests. Cells hold ages, so they are made for each request; rows
  * carry the object's metadata, the whole object or nothing, as `includeObject` says.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import {
   badRequest,
   goJson,
@@ -10,6 +9,7 @@ import {
   invalid,
   type JsonObject,
   type KubernetesObject,
+  parseJson,
   type TableRow,
   textOf,
 } from "@quorate/object";
@@ -17,11 +17,10 @@ import type { StoredObject } from "@quorate/registry";
 import type { Printer } from "@quorate/schema";
 import type { RequestQuery } from "../request/request-query.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
+import { DecodingPace } from "./decoding-pace.ts";
 import { partialHead, type ResourceCodec } from "./resource-codec.ts";
 import type { Chunk } from "./send-chunks.ts";
 
-/** Bound: bytes of objects that are decoded before other requests may run, however short their rows are. */
-const DECODED_BYTES_MAX = 1 << 20;
 const NOTHING = Buffer.alloc(0);
 
 /** The client's table options, and the current time. */
@@ -59,8 +58,8 @@ export function* tableChunks(
   }
   const out = new ChunkWriter();
   const partial = partialHead(options.metaVersion);
+  const pace = new DecodingPace();
   out.writeText(head);
-  let decodedBytes = 0;
   for (const [i, item] of items.entries()) {
     const object = codec.decodeForPrinting(item);
     const row = `${i > 0 ? "," : ""}${rowHead(printer, object, printer.print(object, options.nowMs))}`;
@@ -72,13 +71,18 @@ export function* tableChunks(
       out.writeText(isWhole ? "}" : "}}");
     }
     if (out.hasFull) yield* out.take();
-    decodedBytes += item.bytes;
-    if (decodedBytes < DECODED_BYTES_MAX) continue;
-    decodedBytes = 0;
-    yield nextTurn(NOTHING);
+    const pause = pace.after(item);
+    if (pause) yield pause.then(() => NOTHING);
   }
   out.writeText("]}\n");
   yield* out.end();
+}
+
+/** The row of a stored object, for a printer without `printList`. */
+export function tableRow(codec: ResourceCodec, item: StoredObject, options: TableOptions): JsonObject {
+  const { printer } = codec.kind;
+  const object = codec.decode(item);
+  return parseJson(rowJson(printer, object, printer.print(object, options.nowMs), options)) as JsonObject;
 }
 
 /**

@@ -1,0 +1,18 @@
+/** Time slices for lists that decode their objects: they cost more than the bytes that they send. */
+import { afterTimeSlice, type StoredObject } from "@quorate/registry";
+
+/** Bound: bytes of objects between two looks at the time slice. A smaller list is made in one go. */
+const DECODED_BYTES_MAX = 128 << 10;
+
+/** One for each response. */
+export class DecodingPace {
+  #bytes = 0;
+
+  /** Call it after each object. Undefined while the list may go on; else resolves when it may. */
+  after(object: StoredObject): Promise<void> | undefined {
+    this.#bytes += object.bytes;
+    if (this.#bytes < DECODED_BYTES_MAX) return undefined;
+    this.#bytes = 0;
+    return afterTimeSlice();
+  }
+}
