@@ -65,8 +65,9 @@ func (c *cluster) steady(o order) *timings {
 	every(nodeStatusPeriod/nodes, func(i int) { t.measure(&t.Writes, c.kubelets[i%c.Nodes].reportStatus) })
 	every(changesPerReplacement*time.Second/time.Duration(o.Rate), func(int) { c.replacePod(t) })
 	if o.ListSeconds > 0 {
-		every(time.Duration(o.ListSeconds)*time.Second, func(int) {
-			t.measure(&t.Lists, func() { c.controller.list(request{path: allPods}) })
+		every(time.Duration(o.ListSeconds)*time.Second, func(i int) {
+			// client-go asks for gzip, unless it is told not to.
+			t.measure(&t.Lists, func() { c.controller.list(request{path: allPods, gzip: i%2 == 0}) })
 		})
 	}
 	for ; time.Now().Before(end); time.Sleep(probePause) {
