@@ -5,6 +5,7 @@ import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import { goJson } from "@quorate/object";
 import { openObjectStores } from "@quorate/registry";
+import { unwrapProtobuf } from "@quorate/schema";
 import test from "ava";
 import { ApiClient } from "./support/api-client.ts";
 import { PODS, PROTOBUF, pod, TABLE } from "./support/objects.ts";
@@ -72,6 +73,15 @@ test("a cache of deltas serves the same bytes as one of whole objects", async (t
     const same = [plain.bytes, unzipped].map((bytes) => bytes.equals(expected.bytes));
     t.deepEqual([expected.status, ...same], [200, true, true], `${rest} as ${accept}`);
   }
+
+  const fieldsOf = async (version: string) => {
+    const accept = PROTOBUF + AS_METADATA.replace("v=v1", `v=${version}`);
+    const { bytes } = await large.admin.get(`${PODS}?labelSelector=app%3Dapp-1`, { accept });
+    const { message } = unwrapProtobuf(bytes);
+    // The metadata is short, and comes first.
+    return [message[0]! >> 3, message[2 + message[1]!]! >> 3];
+  };
+  t.deepEqual([...(await fieldsOf("v1")), ...(await fieldsOf("v1beta1"))], [1, 2, 2, 1]);
 
   // Indented JSON and YAML are written entry by entry.
   const asTable = TABLE.accept.slice("application/json".length);

@@ -5,7 +5,7 @@ import { builtinSchema } from "@quorate/kinds";
 import { encodeProtobuf, encodeWatchFrame, unwrapProtobuf } from "@quorate/schema";
 import type { ExecutionContext } from "ava";
 import { type ApiClient, responseOf, type WatchedEvent } from "./support/api-client.ts";
-import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
+import { CONFIG_MAPS, configMap, PROTOBUF, TABLE } from "./support/objects.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
 const gates = new FeatureGates({ overrides: { ShardedListAndWatch: true } });
@@ -102,13 +102,21 @@ test("initial events end with a bookmark that says so", async (t: Context) => {
   await end(watch);
 });
 
+test("a Table without objects still has the end of the initial events", async (t: Context) => {
+  const options = "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+  const watch = t.context.admin.watch(selecting("absent", `${options}&includeObject=None`), TABLE);
+  const [bookmark] = await take(watch, 1);
+  t.deepEqual(bookmark!.object.rows[0].object.metadata.annotations, { "k8s.io/initial-events-end": "true" });
+  await end(watch);
+});
+
 test("every resource has bookmarks in each version, also as a Table", async (t: Context) => {
   const options = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
   const bookmarks = new Map<string, unknown>();
   for (const { group, version, resource, verbs } of schema.resources()) {
     if (!verbs.includes("watch")) continue;
     const path = `${group ? `/apis/${group}` : "/api"}/${version}/${resource}`;
-    for (const accept of ["application/json;as=Table;g=meta.k8s.io;v=v1", "application/json"]) {
+    for (const accept of [TABLE.accept, "application/json"]) {
       const watch = t.context.admin.watch(`${path}?${options}&labelSelector=absent`, { accept });
       const [bookmark] = await take(watch, 1);
       t.is(bookmark?.type, "BOOKMARK", `${path} ${accept}`);

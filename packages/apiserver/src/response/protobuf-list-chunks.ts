@@ -12,7 +12,7 @@ const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 
 /** The chunks are pooled blocks, which the caller must release. */
 export function* protobufListChunks(
-  { head, tail }: Omit<ProtobufListFrame, "length">,
+  { head, tail, itemTag }: Omit<ProtobufListFrame, "length">,
   messages: readonly ByteSource[],
 ): Generator<Buffer> {
   let chunk = takeBlock(PIECE_BYTES_MAX);
@@ -25,7 +25,7 @@ export function* protobufListChunks(
       chunk = takeBlock(PIECE_BYTES_MAX);
       at = 0;
     }
-    at = writeItemHead(chunk, at, message.length);
+    at = writeItemHead(chunk, at, message.length, itemTag);
     if (isCopied) {
       at += message.copy(chunk, at);
       continue;

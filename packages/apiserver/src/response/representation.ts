@@ -267,16 +267,16 @@ export class Representation {
     }
     const kind = isPartial ? { ...PARTIAL_LIST, version: media.metaVersion } : codec.listKind;
     const frameOf = (list: ListResult) => protobufListFrame(this.#schema, kind, listMetadata(list), messages);
-    const { length, head: first, tail } = frameOf(result);
+    const { length, head: first, tail, itemTag } = frameOf(result);
     return {
       length: length - first.length,
       head: (list) => (list === result ? first : frameOf(list).head),
-      chunks: (head) => protobufListChunks({ head, tail }, messages),
+      chunks: (head) => protobufListChunks({ head, tail, itemTag }, messages),
       inRuns: (head) => ({
         head,
         items: result.items,
         tail,
-        encode: (start, end) => protobufListChunks(NO_FRAME, messages.slice(start, end)),
+        encode: (start, end) => protobufListChunks({ ...NO_FRAME, itemTag }, messages.slice(start, end)),
       }),
     };
   }

@@ -13,7 +13,7 @@ import {
   type TableRow,
   textOf,
 } from "@quorate/object";
-import type { StoredObject } from "@quorate/registry";
+import { INITIAL_EVENTS_END, type StoredObject } from "@quorate/registry";
 import type { Printer } from "@quorate/schema";
 import type { RequestQuery } from "../request/request-query.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
@@ -123,5 +123,7 @@ function rowHead(printer: Printer, object: KubernetesObject, cells: readonly unk
 
 function rowObject(object: KubernetesObject, include: IncludeObject, metaVersion: string): string {
   if (include === "Object") return goJson(object);
-  return include === "None" ? "null" : `${partialHead(metaVersion)}${goJson(object.metadata)}}`;
+  // A watch list ends only with this annotation.
+  const isWanted = include === "Metadata" || object.metadata.annotations?.[INITIAL_EVENTS_END] === "true";
+  return isWanted ? `${partialHead(metaVersion)}${goJson(object.metadata)}}` : "null";
 }

@@ -150,6 +150,8 @@ export interface ProtobufListFrame {
   readonly head: Buffer;
   readonly tail: Buffer;
   readonly length: number;
+  /** For `writeItemHead`; absent: the usual one. */
+  readonly itemTag?: number;
 }
 
 /** The most that `writeItemHead` writes. */
@@ -166,6 +168,9 @@ export function protobufListFrame(
   items: readonly Sized[],
 ): ProtobufListFrame {
   const start = encodeMessage(schema.typeOf(gvk), { metadata }, (ref) => schema.resolve(ref));
+  // Compat: in this one list the items are field 1, and the metadata is field 2.
+  const isSwapped = gvk.group === "meta.k8s.io" && gvk.version === "v1beta1";
+  if (isSwapped) start[0] = TAG_2_BYTES;
   let messageBytes = start.length;
   for (const { length } of items) messageBytes += itemHeadBytes(length) + length;
   const envelope = envelopeHead(gvk, messageBytes);
@@ -173,6 +178,7 @@ export function protobufListFrame(
     head: Buffer.concat([envelope, start]),
     tail: ENVELOPE_TAIL,
     length: envelope.length + messageBytes + ENVELOPE_TAIL.length,
+    ...(isSwapped && { itemTag: TAG_1_BYTES }),
   };
 }
 
@@ -184,8 +190,8 @@ export function itemHeadBytes(length: number): number {
 }
 
 /** Writes the tag of `items` and the length of one; returns the place behind it. */
-export function writeItemHead(into: Buffer, at: number, length: number): number {
-  into[at] = TAG_2_BYTES;
+export function writeItemHead(into: Buffer, at: number, length: number, tag = TAG_2_BYTES): number {
+  into[at] = tag;
   return writeVarint(into, at + 1, length);
 }
 
