@@ -1,6 +1,9 @@
 /**
  * The controller interface. A controller may be started and stopped many times as leadership changes. It
  * never assumes that it is the only instance: each write has preconditions, so two instances do no harm.
+ *
+ * Safety: any await may outlast a `stop`, a relist, or an object's deletion and re-creation. So what can't be
+ * undone is decided on a caught-up informer or a consistent read, and is written by uid, not by name.
  */
 import type { Clock, Log, Random } from "@quorate/base";
 import type { WorkQueueMetrics } from "@quorate/client/work-queue";
