@@ -1,7 +1,7 @@
 /** Reads and writes of controllers, as the API server's own user: get, create if absent, and update. */
 import type { Clock } from "@quorate/base";
 import { formatTime, type KubernetesObject, notFound, type ObjectMeta, StatusError } from "@quorate/object";
-import type { ResourceStore, StoredObject, WriteContext } from "@quorate/registry";
+import type { ObjectStores, ResourceStore, StoredObject, WriteContext } from "@quorate/registry";
 import type { SubresourceName } from "@quorate/schema";
 
 /** The user in whose name the server writes. */
@@ -31,6 +31,20 @@ export function serverContext(
 /** Whether `error` is a Status with this code. */
 export function hasStatus(error: unknown, code: number): boolean {
   return error instanceof StatusError && error.status.code === code;
+}
+
+/** The store of a resource; undefined if no version of it is served, as after its CRD's deletion. */
+export function findServedStore(
+  stores: ObjectStores,
+  group: string,
+  resource: string,
+): ResourceStore | undefined {
+  try {
+    return stores.store(group, resource);
+  } catch (error) {
+    if (hasStatus(error, 404)) return undefined;
+    throw error;
+  }
 }
 
 /** The object, or undefined if not found. `cached`: read from this member's watch cache, without waiting. */

@@ -15,8 +15,8 @@ export interface InformerHandlers {
   readonly seen: (object: StoredObject, previous?: StoredObject) => void;
   /** An object was deleted; `object` is its last state. */
   readonly gone?: (object: StoredObject) => void;
-  /** A relist begins: all objects are delivered again. */
-  readonly restarted?: () => void;
+  /** A list begins: all objects are delivered. `isRelist` is false for the informer's first one. */
+  readonly restarted?: (isRelist: boolean) => void;
 }
 
 /** What to watch. */
@@ -65,6 +65,7 @@ export class ObjectInformer {
   #stopped = true;
   #isOpening = false;
   #isCaughtUp = false;
+  #lists = 0;
   /** The number of watches that failed in quick succession, and when the last one did. */
   #failures = 0;
   #failedAtMs = 0;
@@ -161,7 +162,7 @@ export class ObjectInformer {
         return;
       }
       this.#watch = watch;
-      this.#handlers.restarted?.();
+      this.#handlers.restarted?.(this.#lists++ > 0);
       this.#pump(watch, run);
     } catch (error) {
       this.#retry(run, messageOf(error));

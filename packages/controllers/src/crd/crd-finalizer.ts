@@ -4,7 +4,7 @@ import { hasCondition } from "@quorate/crd";
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ResourceStore, StoredObject } from "@quorate/registry";
 import type { ControllerContext } from "../controller.ts";
-import { changeObject, hasStatus, requireSameObject, serverContext } from "../write-as-server.ts";
+import { changeObject, findServedStore, requireSameObject, serverContext } from "../write-as-server.ts";
 
 /** The finalizer that the API server adds when a CRD is deleted. */
 export const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
@@ -48,14 +48,8 @@ async function deleteAll(
 ): Promise<number> {
   const group = stringIn(crd.spec, "group");
   const plural = stringIn(objectIn(crd.status, "acceptedNames"), "plural");
-  let instances: ResourceStore;
-  try {
-    instances = stores.store(group, plural);
-  } catch (error) {
-    // No version is served.
-    if (hasStatus(error, 404)) return 0;
-    throw error;
-  }
+  const instances = findServedStore(stores, group, plural);
+  if (!instances) return 0;
   // Safety: if a built-in resource has this name, its objects do not belong to the CRD.
   if (instances.resource.customKind === undefined) return 0;
   const all = { namespace: "" };

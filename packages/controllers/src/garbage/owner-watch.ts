@@ -84,7 +84,6 @@ export class OwnerWatch {
     }
     for (const [key, { group, resource, kind }] of wanted) {
       if (this.#followers.has(key)) continue;
-      let isFirst = true;
       const findStore = () => stores.store(group, resource);
       const follower = new ObjectInformer(
         // Safety: a dependent that a conversion webhook's failure hid would not be orphaned, and so deleted.
@@ -92,10 +91,9 @@ export class OwnerWatch {
         {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object, { group, kind, namespace: object.namespace }),
-          restarted: () => {
+          restarted: (isRelist) => {
             this.#watchServed();
-            if (!isFirst) this.#enqueueAll(key);
-            isFirst = false;
+            if (isRelist) this.#enqueueAll(key);
           },
         },
       );

@@ -107,15 +107,13 @@ export class QuotaStatus implements Controller {
     let informer = this.#informers.get(qualifiedName(resource));
     if (informer !== undefined) return informer;
     const findStore = () => stores.store(resource.group, resource.resource);
-    let isFirst = true;
     informer = new ObjectInformer(
       { store: findStore(), findStore, clock, log, skipsUnreadable: true, asStored: true },
       {
         seen: (object, previous) => this.#changed(resource, object, previous),
         gone: (object) => this.#changed(resource, undefined, object),
-        restarted: () => {
-          if (!isFirst) this.#recount(resource);
-          isFirst = false;
+        restarted: (isRelist) => {
+          if (isRelist) this.#recount(resource);
         },
       },
     );

@@ -1,7 +1,7 @@
 /** Printer columns of CustomResourceDefinitions (CRDs). */
 
 import { objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
-import { type CellPrinter, hasTrueCondition, nameOf } from "../generic/columns.ts";
+import { type CellPrinter, createdAtCell, hasTrueCondition, nameOf } from "../generic/columns.ts";
 
 /** The cells of a CustomResourceDefinition, in the order of its columns. */
 export const customResourceDefinitionCells: CellPrinter = (object) => {
@@ -15,7 +15,7 @@ export const customResourceDefinitionCells: CellPrinter = (object) => {
     nameOf(object),
     stringIn(spec, "scope"),
     versions.join(","),
-    object.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",
+    createdAtCell(object),
     stringIn(spec, "group"),
     stringIn(names, "kind"),
     stringsIn(names, "shortNames").join(","),

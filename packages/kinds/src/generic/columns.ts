@@ -56,8 +56,10 @@ export function hasTrueCondition(
 /** The cells of a kind that shows its name and age only, in the order of its columns. */
 export const nameAndAgeCells: CellPrinter = (object, nowMs) => [nameOf(object), ageCell(object, nowMs)];
 
+/** Compat: a bookmark has no creation time, and shows Go's zero time. */
+export function createdAtCell({ metadata }: KubernetesObject): string {
+  return metadata.creationTimestamp ?? "0001-01-01T00:00:00Z";
+}
+
 /** Name and Created At: what a kind without columns of its own shows. */
-export const defaultCells: CellPrinter = (object) => [
-  nameOf(object),
-  object.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",
-];
+export const defaultCells: CellPrinter = (object) => [nameOf(object), createdAtCell(object)];

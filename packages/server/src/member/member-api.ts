@@ -2,7 +2,6 @@
  * Starts the API server from MemberOptions and reloads its certificates. Shared by members with a built-in
  * store and with an external etcd.
  */
-
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
@@ -18,8 +17,7 @@ import {
   type ServiceAccountKeys,
 } from "@quorate/cluster-pki/read-credentials";
 import { RenewedFiles } from "@quorate/cluster-pki/renewed-files";
-import type { SettleMs } from "@quorate/controllers";
-import { identityLeaseName, type Leadership } from "@quorate/controllers";
+import { identityLeaseName, type Leadership, type SettleMs } from "@quorate/controllers";
 import { checkPortFree } from "@quorate/host/port-probe";
 import type { Kv } from "@quorate/mvcc";
 import type { StoreOverride } from "@quorate/registry";

@@ -9,7 +9,6 @@ import { alwaysAllowAuthorizer, ServiceAccountTokens } from "@quorate/auth";
 import type { Log } from "@quorate/base";
 import { type Clock, type Random, startTimer } from "@quorate/base";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
-import type { SettleMs } from "@quorate/controllers";
 import {
   type AuthenticationInfo,
   type ControllerName,
@@ -17,6 +16,7 @@ import {
   type IdentityLeaseOptions,
   type Leadership,
   type RunningControllers,
+  type SettleMs,
   startControllers,
 } from "@quorate/controllers";
 import type { builtinSchema } from "@quorate/kinds";

@@ -56,7 +56,6 @@ export class ApiWorkers implements ApiServerHandle {
   readonly #ended = Promise.withResolvers<undefined>();
   readonly #listen: ApiServerSettings["listen"];
   #tls: ApiServerSettings["tls"];
-  #serviceAccounts: ApiServerSettings["serviceAccounts"];
   #renewedKeys: ServiceAccountKeys | undefined;
   #isBootstrapped = false;
   #isStopComing = false;
@@ -67,7 +66,6 @@ export class ApiWorkers implements ApiServerHandle {
     this.#host = host;
     this.#listen = settings.listen;
     this.#tls = settings.tls;
-    this.#serviceAccounts = settings.serviceAccounts;
     host.metrics.addProcessMetrics();
     const whole = pickApiServerSettings(settings);
     this.#workers = Array.from({ length: plan.count }, (_, index) => {
@@ -81,7 +79,7 @@ export class ApiWorkers implements ApiServerHandle {
         ...whole,
         tls: this.#tls,
         limits: shareOut(settings.limits, { index, count: plan.count }),
-        serviceAccounts: this.#serviceAccounts,
+        serviceAccounts: settings.serviceAccounts && { ...settings.serviceAccounts, ...this.#renewedKeys },
       }));
     });
   }
@@ -105,7 +103,6 @@ export class ApiWorkers implements ApiServerHandle {
 
   renewKeys(keys: ServiceAccountKeys): void {
     this.#renewedKeys = keys;
-    if (this.#serviceAccounts) this.#serviceAccounts = { ...this.#serviceAccounts, ...keys };
     for (const worker of this.#workers) worker.tell({ type: "renew-keys", keys });
   }
 
