@@ -149,6 +149,7 @@ export class EncryptedKv implements Kv {
         watch.cancel();
       },
       requestProgress: () => watch.requestProgress(),
+      isBehind: () => watch.isBehind(),
     };
   }
 

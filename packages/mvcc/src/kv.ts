@@ -4,9 +4,9 @@
  * meanings exactly.
  *
  * Ordering that every provider keeps: a response is delivered after the watch batches of every revision up to
- * the response's header revision, for the watches of the same connection that were open when the call was
- * made. So a cache that is fed by a watch has seen a write when the write's promise resolves, and has seen
- * all that a `barrier` covers when the barrier resolves.
+ * the response's header revision, for the watches of the same connection that were open and not `isBehind`
+ * when the call was made. So a cache that is fed by such a watch has seen a write when the write's promise
+ * resolves, and has seen all that a `barrier` covers when the barrier resolves.
  */
 
 import type { Caller } from "./auth-request.ts";
@@ -210,8 +210,11 @@ export interface Watch {
    * the next revision.
    */
   requestProgress(): void;
-  /** Whether changes that are applied have yet to reach it; absent if a watch that caught up stays so. */
-  isBehind?(): boolean;
+  /**
+   * Whether it may still be catching up from the history, so that responses overtake its changes. A progress
+   * batch ends that. Always false where responses wait for such a watch.
+   */
+  isBehind(): boolean;
 }
 
 export interface LeaseGrantRequest {

@@ -120,6 +120,7 @@ export class LocalKv implements kv.Kv {
         watch.requestProgress();
         this.#pumpSoon();
       },
+      isBehind: () => false,
     };
   }
 

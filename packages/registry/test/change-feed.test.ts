@@ -1,4 +1,5 @@
 import type { Kv } from "@quorate/mvcc";
+import type { KubernetesObject } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { openObjectStores, type ResourceStore } from "../src/index.ts";
 import { FaultyKv, settle } from "./support/faulty-kv.ts";
@@ -64,6 +65,76 @@ test("watchers see each change once over a lost connection", async (t) => {
   clock.advance(100);
   await writer.create(configMap("c"), context("ns"));
   t.deepEqual(await reader.until(3), ["ADDED a@2", "ADDED b@3", "ADDED c@4"]);
+});
+
+test("a consistent read waits for a feed that is catching up", async (t) => {
+  const { configMaps, faulty, writer, kv } = await openPair(t);
+  const release = faulty.holdBatches();
+  await writer.create(configMap("a"), context("ns"));
+  await kv.put({ key: Buffer.from("not watched"), value: Buffer.from("") });
+  const fresh = names(configMaps);
+  await settle();
+  release();
+  t.deepEqual(await fresh, ["a"]);
+});
+
+test("a feed that ends while it is catching up skips no change", async (t) => {
+  const { configMaps, faulty, writer } = await openPair(t);
+  const release = faulty.holdBatches();
+  await writer.create(configMap("a"), context("ns"));
+  const fresh = names(configMaps);
+  await settle();
+  faulty.cutWatches("SLOW_WATCHER");
+  release();
+  t.deepEqual(await fresh, ["a"]);
+});
+
+test("a DELETE reaches the object that has replaced a terminating one in a stale cache", async (t) => {
+  const { configMaps, faulty, writer } = await openPair(t);
+  const held = configMap("a");
+  held.metadata.finalizers = ["example.com/hold"];
+  await writer.create(held, context("ns"));
+  await writer.delete("ns", "a", {}, context("ns"));
+  const release = faulty.holdBatches();
+  await writer.update(
+    "ns",
+    "a",
+    (old) => ({ ...old!, metadata: { ...old!.metadata, finalizers: [] } }),
+    context("ns"),
+  );
+  await writer.create(configMap("a"), context("ns"));
+  const deletion = configMaps.delete("ns", "a", {}, context("ns"));
+  await settle();
+  release();
+  t.true((await deletion).deleted);
+  t.deepEqual(await names(writer), []);
+});
+
+test("a dry run does not succeed on an object that only a stale cache has", async (t) => {
+  const { configMaps, faulty, writer } = await openPair(t);
+  await writer.create(configMap("a"), context("ns"));
+  const release = faulty.holdBatches();
+  await writer.delete("ns", "a", {}, context("ns"));
+  const dry = { ...context("ns"), dryRun: true };
+  const results = Promise.allSettled([
+    configMaps.delete("ns", "a", {}, dry),
+    configMaps.update("ns", "a", (old) => ({ ...old!, data: { new: "value" } }), dry),
+  ]);
+  await settle();
+  release();
+  t.deepEqual(
+    (await results).map((result) => result.status === "rejected" && result.reason.status.code),
+    [404, 404],
+  );
+});
+
+test("an update that may create finds the object that a stale cache lacks", async (t) => {
+  const { configMaps, faulty, writer } = await openPair(t);
+  faulty.holdBatches();
+  await writer.create(configMap("a"), context("ns"));
+  const change = (old?: KubernetesObject) => ({ ...(old ?? configMap("a")), data: { new: "value" } });
+  const { created } = await configMaps.update("ns", "a", change, context("ns"), { createIfAbsent: true });
+  t.false(created);
 });
 
 test("a feed that was too slow goes on at once where it was", async (t) => {

@@ -172,7 +172,7 @@ test("watchers that share a read all go on after the store's connection is lost"
   const restarted = await restart(t, kv, (request, sink) => {
     if (!request.prevKv || failures-- <= 0) return kv.watch(request, sink);
     setImmediate(() => sink.closed(new CodedError("UNAVAILABLE", "lost")));
-    return { cancel() {}, requestProgress() {} };
+    return { cancel() {}, requestProgress() {}, isBehind: () => false };
   });
   const [first, second] = await Promise.all([1, 2].map((revision) => follow(restarted.configMaps, revision)));
   t.deepEqual(await Promise.all([first!.until(2), second!.until(1)]), [

@@ -28,6 +28,10 @@ export class PendingWatch implements Watch {
     this.#watch?.cancel();
   }
 
+  isBehind(): boolean {
+    return false;
+  }
+
   requestProgress(): void {
     this.#progressWanted = true;
     this.#watch?.requestProgress();

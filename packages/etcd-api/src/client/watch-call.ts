@@ -104,6 +104,11 @@ export class WatchCall implements Watch {
     this.#ask();
   }
 
+  /** Responses wait until it has reached their revision. */
+  isBehind(): boolean {
+    return false;
+  }
+
   /** Closes the watch with an error. */
   end(reason: Error): void {
     if (this.#isOver) return;

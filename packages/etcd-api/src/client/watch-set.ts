@@ -35,7 +35,7 @@ export class WatchSet {
     if (this.#closed) {
       const reason = this.#closed;
       queueMicrotask(() => sink.closed(reason));
-      return { cancel: () => {}, requestProgress: () => {} };
+      return { cancel: () => {}, requestProgress: () => {}, isBehind: () => false };
     }
     const mark = this.#options.mark();
     const [asked, given] = mark ? withMark(request, sink, mark.key) : [request, sink];

@@ -410,7 +410,7 @@ export class WatchStream {
     if (!this.#progressAsked || this.#blocked) return;
     if (this.#progressAwaited.size > 0 || this.#dirty.size > 0 || this.#resting.size > 0) return;
     // Safety: a large revision may have left a watch behind since it reported its progress.
-    if ([...this.#watches.values()].some(({ watch }) => watch?.isBehind?.())) {
+    if ([...this.#watches.values()].some(({ watch }) => watch?.isBehind())) {
       this.requestProgress();
       return;
     }

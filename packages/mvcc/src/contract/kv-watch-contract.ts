@@ -109,6 +109,22 @@ export function kvWatchContract(options: KvContractOptions): void {
       }
     }));
 
+  test("a barrier overtakes a long history only if the watch says that it is behind", (t) =>
+    withKv(options, async (kv) => {
+      // More than the store reads in one step.
+      const value = Buffer.alloc(1_000_000);
+      for (let i = 0; i < 12; i++) await kv.put({ key: b("a"), value });
+      const recorder = new Recorder(kv, { ...ALL, startRevision: 2 });
+      const isBehind = recorder.watch.isBehind();
+      await kv.barrier();
+      if (isBehind) {
+        recorder.watch.requestProgress();
+        await recorder.until(() => recorder.batches.at(-1)?.changes.length === 0);
+      }
+      t.is(recorder.changes.length, 12);
+      t.false(recorder.watch.isBehind());
+    }));
+
   test("filters leave out puts or deletes, prevKv tells what was there", (t) =>
     withKv(options, async (kv) => {
       const noPut = new Recorder(kv, { ...ALL, noPut: true, prevKv: true });

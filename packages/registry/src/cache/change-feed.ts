@@ -133,20 +133,31 @@ export class ChangeFeed {
   /**
    * Resolves, with the revision, when the caches have every write acknowledged before the call.
    * Safety: a barrier's response is ordered after the changes that it covers only for a watch that was open
-   * when the barrier was sent and still is. Otherwise the barrier is sent again.
+   * and caught up when the barrier was sent, and is still open. A watch that was behind must report the
+   * revision itself. If the watch has ended, the barrier is sent again.
    */
   async catchUp(timeoutMs?: number): Promise<number> {
     for (;;) {
       if (this.#closed) throw new CodedError("STOPPED", "the stores are closed");
       const watch = this.#watch;
+      const isBehind = watch?.isBehind();
       const revision = await this.#kv.barrier(timeoutMs === undefined ? undefined : { timeoutMs });
       if (this.#revision >= revision) return revision;
       if (watch && watch === this.#watch) {
-        this.#advance(revision);
-        return revision;
-      }
-      if (!this.#watch) await new Promise<void>((resolve) => this.#watchWaiters.push(resolve));
+        if (isBehind) await this.#untilDelivered(watch, revision);
+        else this.#advance(revision);
+        if (this.#revision >= revision) return revision;
+      } else if (!this.#watch) await new Promise<void>((resolve) => this.#watchWaiters.push(resolve));
     }
+  }
+
+  /** Also resolves when another watch has started, or none will. */
+  #untilDelivered(watch: Watch, revision: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.#waiters.push({ revision, resolve });
+      this.#watchWaiters.push(resolve);
+      watch.requestProgress();
+    });
   }
 
   /** Whether `catchUp` is known to have nothing to wait for. */

@@ -42,7 +42,8 @@ export async function deleteObject(
   const { namespace, name } = request;
   const key = objectKey(environment.resource, namespace, name);
   let isNewest = false;
-  let current = environment.cached(key);
+  // A dry run has no conditional write that would detect a stale cache.
+  let current = request.context.dryRun ? undefined : environment.cached(key);
   if (!current) {
     current = await environment.reader.get(namespace, name);
     isNewest = true;
@@ -50,9 +51,14 @@ export async function deleteObject(
   for (let tries = 1; tries <= TRIES_MAX; tries++) {
     try {
       const done = await attempt(environment, request, key, current);
-      if ("deleted" in done) return done;
-      if (!done.current) throw notFound(environment.resource, name);
-      current = done.current;
+      if (done === "unchanged") {
+        // Safety: the cached object may have been replaced by one of the same name that is not terminating.
+        const fresh: CachedObject = isNewest ? current : await environment.reader.get(namespace, name);
+        if (fresh.revision === current.revision) return { object: current, deleted: false };
+        current = fresh;
+      } else if ("deleted" in done) return done;
+      else if (done.current) current = done.current;
+      else throw notFound(environment.resource, name);
       isNewest = true;
     } catch (error) {
       if (isNewest || !isRejection(error)) throw error;
@@ -65,7 +71,7 @@ export async function deleteObject(
   throw conflict(environment.resource, name);
 }
 
-type Attempt = DeleteResult | { readonly current: CachedObject | undefined };
+type Attempt = DeleteResult | "unchanged" | { readonly current: CachedObject | undefined };
 
 async function attempt(
   environment: WriteEnvironment,
@@ -82,11 +88,11 @@ async function attempt(
   else checkPreconditions(environment, object, name, options);
   const begun = hooks.beginDeletion?.(object, options, context);
   const next = begun ?? beginDeletion(environment, object, options, context);
-  if (next === "wait") return { object: current, deleted: false };
+  if (next === "wait") return "unchanged";
   if (context.admit) await context.admit(object, object, graceOf(environment, next));
   if (next !== "now") {
     const stored = await encode(next, current.messageSource !== undefined);
-    if (current.isStoredAs(stored)) return { object: current, deleted: false };
+    if (current.isStoredAs(stored)) return "unchanged";
     if (context.dryRun) {
       return { object: dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };
     }

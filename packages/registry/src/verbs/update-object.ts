@@ -71,8 +71,9 @@ export async function updateObject(
   const key = objectKey(environment.resource, request.namespace, request.name);
   let origin: Origin = { object: environment.cached(key), isNewest: false };
   // If it may be created, the conditional write detects whether it exists after all.
-  const mayCreate = request.options.createIfAbsent && !request.context.dryRun;
-  if (!origin.object && !mayCreate) origin = await newest(environment, request);
+  const mayCreate = request.options.createIfAbsent;
+  // A dry run has no conditional write that would detect a stale cache.
+  if (request.context.dryRun || (!origin.object && !mayCreate)) origin = await newest(environment, request);
   for (let tries = 1; ; tries++) {
     try {
       const done = await attempt(environment, request, key, origin);
@@ -140,7 +141,7 @@ async function createAbsent(
   } catch (error) {
     const isTaken = error instanceof StatusError && error.status.reason === "AlreadyExists";
     if (!isTaken || context.dryRun) throw error;
-    return { current: environment.cached(key) };
+    return { current: await environment.writer.readStored(key) };
   }
 }
 

@@ -24,6 +24,7 @@ export class FaultyKv implements Pick<Kv, "txn" | "watch" | "barrier"> {
   barriers = 0;
   /** Set: barriers wait for it. */
   barrierHold: Promise<void> | undefined;
+  #held: (() => void)[] | undefined;
 
   private constructor(kv: Kv) {
     this.#kv = kv;
@@ -61,7 +62,10 @@ export class FaultyKv implements Pick<Kv, "txn" | "watch" | "barrier"> {
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
     const watch = this.#kv.watch(request, {
-      batch: (batch) => sink.batch(batch),
+      batch: (batch) => {
+        if (this.#held) this.#held.push(() => this.#open.has(watch) && sink.batch(batch));
+        else sink.batch(batch);
+      },
       closed: (error) => {
         this.#open.delete(watch);
         sink.closed(error);
@@ -74,6 +78,17 @@ export class FaultyKv implements Pick<Kv, "txn" | "watch" | "barrier"> {
         watch.cancel();
       },
       requestProgress: () => watch.requestProgress(),
+      isBehind: () => this.#held !== undefined,
+    };
+  }
+
+  /** Makes the watches fall behind, until the returned function is called. */
+  holdBatches(): () => void {
+    const held: (() => void)[] = [];
+    this.#held = held;
+    return () => {
+      this.#held = undefined;
+      for (const deliver of held) deliver();
     };
   }
 

@@ -165,9 +165,16 @@ export class PortKv implements Kv {
     if (this.#closed) {
       const error = this.#closed;
       queueMicrotask(() => sink.closed(error));
-      return { cancel: () => {}, requestProgress: () => {} };
+      return { cancel: () => {}, requestProgress: () => {}, isBehind: () => false };
     }
-    this.#watches.set(id, sink);
+    let isBehind = (request.startRevision ?? 0) > 0;
+    this.#watches.set(id, {
+      batch: (batch) => {
+        if (batch.changes.length === 0) isBehind = false;
+        sink.batch(batch);
+      },
+      closed: (error) => sink.closed(error),
+    });
     this.#outbox.add(REQUEST.watch, id, (w) => writeWatch(w, request));
     return {
       cancel: () => {
@@ -176,6 +183,7 @@ export class PortKv implements Kv {
       requestProgress: () => {
         if (this.#watches.has(id)) this.#outbox.add(REQUEST.watchProgress, id);
       },
+      isBehind: () => isBehind,
     };
   }
 
