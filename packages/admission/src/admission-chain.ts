@@ -58,6 +58,10 @@ export class AdmissionChain implements Admission {
     return this.#routeOf(target).mutating.plugins.length > 0;
   }
 
+  isReadOnly(target: AdmissionTarget): boolean {
+    return this.#routeOf(target).mutating.plugins.every((plugin) => plugin.isReadOnly);
+  }
+
   validates(target: AdmissionTarget): boolean {
     return this.#routeOf(target).validating.plugins.length > 0;
   }

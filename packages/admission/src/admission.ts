@@ -87,6 +87,8 @@ export interface AdmissionPlugin {
   concerns(target: AdmissionTarget): boolean;
   /** Throws a StatusError to reject. */
   mutate?(request: AdmissionRequest, rounds: MutationRounds): void | Promise<void>;
+  /** Its `mutate` only rejects: it is in that phase to see the object before other plugins change it. */
+  readonly isReadOnly?: boolean;
   /** Throws a StatusError to reject; must not change anything. */
   validate?(request: AdmissionRequest): void | Promise<void>;
   /** Called after a phase that had to wait, as for a webhook. Throws a StatusError to reject. */
@@ -106,6 +108,8 @@ export interface Admission {
   validate(request: AdmissionRequest): void | Promise<void>;
   /** Whether any mutating plugin handles such requests: callers skip the preparation where none does. */
   mutates(target: AdmissionTarget): boolean;
+  /** Whether it is certain that `mutate` leaves the objects of such requests as they are. */
+  isReadOnly?(target: AdmissionTarget): boolean;
   /** Whether any validating plugin handles such requests: callers skip the preparation where none does. */
   validates(target: AdmissionTarget): boolean;
   /** Starts recording kube-apiserver's admission metrics. */

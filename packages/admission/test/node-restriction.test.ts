@@ -166,3 +166,14 @@ test(
     { authorizer: allowing() },
   ),
 );
+
+test(
+  "the default plugins change no status update, so a kubelet's patch can share the spec",
+  withFixture(async (t, { admission, schema }) => {
+    for (const name of ["pods", "nodes"]) {
+      const resource = schema.findResource("", "v1", name)!;
+      t.true(admission.isReadOnly!({ operation: "UPDATE", resource, subresource: "status" }), name);
+      t.false(admission.isReadOnly!({ operation: "CREATE", resource, subresource: "" }), name);
+    }
+  }),
+);

@@ -10,7 +10,7 @@ import { LocalKv } from "@quorate/mvcc";
 import type { KubernetesObject } from "@quorate/object";
 import { type ObjectStores, openObjectStores } from "@quorate/registry";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
-import type { AdmissionRequest, Operation } from "../../src/admission.ts";
+import type { Admission, AdmissionRequest, Operation } from "../../src/admission.ts";
 import type { AdmissionSettings } from "../../src/admission-settings.ts";
 import { builtinAdmission } from "../../src/builtin-admission.ts";
 import type { ManifestSources } from "../../src/manifests/static-manifests.ts";
@@ -34,6 +34,7 @@ export interface AdmissionFixture {
   readonly kv: LocalKv;
   readonly schema: SchemaRegistry;
   readonly stores: ObjectStores;
+  readonly admission: Admission;
   /** Stores an object with its defaults, past admission. */
   add(object: KubernetesObject): Promise<KubernetesObject>;
   request(object: KubernetesObject, more?: Partial<AdmissionRequest>): AdmissionRequest;
@@ -70,6 +71,7 @@ export async function openFixture(options: FixtureOptions = {}): Promise<Admissi
     kv,
     schema,
     stores,
+    admission,
     warnings,
     add: async (object) => {
       const table = resourceOf(object);

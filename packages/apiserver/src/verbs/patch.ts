@@ -32,7 +32,7 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
   const sharesSpec = () =>
     patch.sparesSpec &&
     request.subresource?.name === "status" &&
-    !api.admission.mutates({ operation: "UPDATE", resource, subresource: "status" });
+    api.admission.isReadOnly?.({ operation: "UPDATE", resource, subresource: "status" });
   const { object } = await request.enterStore().update(
     request.namespace,
     request.name,

@@ -64,6 +64,7 @@ const CHECKS: Readonly<Record<string, NodeCheck>> = lookupTable({
 /** kube-apiserver's plugin; here it is on by default, since the Node authorizer is. */
 export class NodeRestriction implements AdmissionPlugin {
   readonly name = "NodeRestriction";
+  readonly isReadOnly = true;
   readonly #dependencies: NodeCheckDependencies;
 
   constructor(objects: ObjectLookup, authorizer: Authorizer, gates: FeatureGates) {
