@@ -27,7 +27,7 @@ export async function runEnvelope(run: ScaleRun): Promise<Outcome> {
     const client = await run.connect(target);
     return { client, steady: await run.profiled("steady", () => run.steady(client)) };
   })().finally(() => memory.stop());
-  await run.saveProfiles();
+  if (run.options.profile === "steady") await run.saveProfiles();
   const figures = [
     { name: "p99 of writes, ms", value: latencyOf(steady.writes, steady.leases).p99, limit: 1_000 },
     { name: "p99 of gets, ms", value: latencyOf(steady.gets).p99, limit: 1_000 },
@@ -54,7 +54,10 @@ async function restartFigures(run: ScaleRun, target: Target, client: ScaleClient
   run.note(`ready after ${readySeconds.toFixed(1)} s`);
   const memory = new MemorySampler(pids, 2_000);
   const seconds = Math.min(RECONNECT_SECONDS, run.options.seconds);
-  const resumed = await run.steady(client, 0, seconds).finally(() => memory.stop());
+  const resumed = await run
+    .profiled("reconnect", () => run.steady(client, 0, seconds))
+    .finally(() => memory.stop());
+  if (run.options.profile === "reconnect") await run.saveProfiles();
   for (const line of resumed.wrongWatchers.slice(0, 5)) run.note(line);
   const list = await client.run({ work: "list", count: 1 });
   return [

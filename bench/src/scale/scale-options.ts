@@ -18,7 +18,7 @@ export const HELP = `npm run scale -- [rows|envelope|storm|churn] [options]
   --member-arg=FLAG   a further flag for Quorate, like --member-arg=--api-workers=2; may be repeated
   --json FILE         also write the figures as JSON
   --client FILE       a prebuilt bench/reference/apiserver/scale (default: build it, which needs Go)
-  --profile NAME      V8 CPU profile of every thread during one row, or during "steady" in envelope
+  --profile NAME      V8 CPU profile of every thread during one row, or "steady" or "reconnect" in envelope
   --profile-dir DIR   where the profiles go (default bench/results/scale-profile)
 
 rows:
@@ -94,7 +94,8 @@ export function parseScaleOptions(args: string[]) {
   const only = values.only?.split(",") ?? allRows;
   checkNames("only", only, allRows);
   const { profile } = values;
-  if (profile !== undefined) checkNames("profile", [profile], command === "rows" ? only : ["steady"]);
+  if (profile !== undefined)
+    checkNames("profile", [profile], command === "rows" ? only : ["steady", "reconnect"]);
   else if (values["profile-dir"]) throw new Error("--profile-dir has no effect without --profile");
   const pods = number("pods", defaults.pods);
   return {
