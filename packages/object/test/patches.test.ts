@@ -200,3 +200,14 @@ test("keys are sorted by their bytes, those that look like indexes too", (t) => 
   const sorted = '{"-":0,"10":{"\ufffd":2,"🚀":1},"9":1,"z":[{"a":1152921504606846976,"b":1}]}';
   t.is(objectJson(inKeyOrder(value)), sorted);
 });
+
+test("an item that is added as another is deleted comes after those that the order does not name", (t) => {
+  const named = (names: string) => names.split(" ").map((name) => ({ name }));
+  const patched = (added: string) => {
+    const env = [...named(added), { name: "OLD", $patch: "delete" }];
+    const patch = { "$setElementOrder/env": named(`KEEP ${added}`), env };
+    return applyStrategicMergePatch({ env: named("OLD KEEP INJECTED") }, patch, schema).env;
+  };
+  t.deepEqual(patched("NEW"), named("KEEP INJECTED NEW"));
+  t.deepEqual(patched("NEW MORE"), named("KEEP INJECTED NEW MORE"));
+});

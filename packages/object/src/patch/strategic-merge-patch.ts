@@ -244,6 +244,7 @@ function applySetOrders(original: JsonObject, patch: JsonObject, schema: PatchSc
     const patched = listOrAbsent(ownField(patch, key));
     const field = schema.field(key);
     checkSetOrder(patched ?? [], order, field.mergeKey);
+    const serverOrder = current && patched ? serverOrderOf(current, patched, field) : (current ?? []);
     let merged: JsonValue[];
     if (current && patched) merged = mergeField(current, patched, field, false);
     else if (current) merged = current;
@@ -252,11 +253,26 @@ function applySetOrders(original: JsonObject, patch: JsonObject, schema: PatchSc
     original[key] = orderElements(
       partition(merged, order, field.mergeKey),
       order,
-      current ?? [],
+      serverOrder,
       field.mergeKey,
     );
     delete patch[key];
   }
+}
+
+/**
+ * Compat: kube-apiserver deletes and appends within the current list before it reads the order from it. So
+ * as many new items as were deleted have a place in that order, at its end.
+ */
+function serverOrderOf(current: JsonValue[], patch: JsonValue[], field: PatchField): JsonValue[] {
+  const key = field.mergeKey;
+  const deletes = patch.some((item) => isObject(item) && item[DIRECTIVE] === "delete");
+  if (!deletes || key === "" || !field.strategies.includes("merge") || !holdsMaps(current, patch))
+    return current;
+  const { base, items } = applyItemDirectives(current as JsonObject[], patch as JsonObject[], key);
+  const known = positions(base, key);
+  const added = [...positions(items, key)].filter(([name]) => !known.has(name)).map(([, at]) => items[at]!);
+  return [...base, ...added].slice(0, current.length);
 }
 
 function listOrAbsent(value: JsonValue | undefined): JsonValue[] | undefined {
