@@ -4,6 +4,7 @@ import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { strategyFor } from "../src/strategy-for.ts";
+import { decoded } from "./support/decoded.ts";
 
 const schema = builtinSchema();
 const context: StrategyContext = {
@@ -302,3 +303,18 @@ for (const [index, one] of cases.entries()) {
     t.deepEqual(findingsOf(one), one[4]);
   });
 }
+
+test("a pod's claim statuses stay if a write omits them, and are cleared by an empty list", (t) => {
+  const pod = (status: Part) => decoded({ apiVersion: "v1", kind: "Pod", status });
+  const strategy = strategyFor(schema.findResource("", "v1", "pods")!);
+  for (const field of ["resourceClaimStatuses", "nodeAllocatableResourceClaimStatuses"]) {
+    const current = pod({ [field]: [{ name: "a", resourceClaimName: "b" }] });
+    const after = (sent: unknown) => {
+      const next = pod({ [field]: sent, phase: "Running" });
+      strategy.prepareForUpdate(next, current, context);
+      return next.status?.[field];
+    };
+    t.is(after(null), current.status?.[field]);
+    t.is(after([]), undefined);
+  }
+});

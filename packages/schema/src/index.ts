@@ -3,6 +3,7 @@ export { ConvertingTracking } from "./apply/converting-tracking.ts";
 export { FieldTracking, type FieldWriter, fieldTracking, scaleTracking } from "./apply/field-tracking.ts";
 export { checkObject } from "./decode/check-object.ts";
 export { DecodeError } from "./decode/decode-error.ts";
+export { wasSentEmpty } from "./decode/empty-lists.ts";
 export {
   type Defaulter,
   type Defaulters,
@@ -59,6 +60,7 @@ export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rul
 export { withoutStoredErrors } from "./strategy/stored-errors.ts";
 export { parseType } from "./type-notation.ts";
 export { DeclarativeStrategy, type VersionedType } from "./validation/declarative/declarative-strategy.ts";
+export { exceedsBytes } from "./validation/exceeds-bytes.ts";
 export { collectErrors, FieldErrors, type FieldName, POINTER } from "./validation/field-errors.ts";
 export {
   ANNOTATIONS_BYTES_MAX,

@@ -25,6 +25,7 @@ import type { CheckedObject } from "../served-kind.ts";
 import { shortGoName } from "../type-notation.ts";
 import { canonicalBase64 } from "./base64-text.ts";
 import { DecodeError } from "./decode-error.ts";
+import { rememberEmptyLists } from "./empty-lists.ts";
 import { quantityText } from "./quantity-text.ts";
 import { restoreMessage } from "./restore-message.ts";
 import { timeErrorText } from "./time-error.ts";
@@ -36,6 +37,8 @@ import * as plan from "./type-plan.ts";
 const DEPTH_MAX = 1000;
 /** Bound: kube-apiserver reports no more than this. */
 const UNKNOWN_FIELDS_MAX = 100;
+const ZERO_TIME = "0001-01-01T00:00:00Z";
+const ZERO_MICRO_TIME = "0001-01-01T00:00:00.000000Z";
 const NONE = Symbol("left out");
 
 type Checked = JsonValue | undefined | typeof NONE;
@@ -67,6 +70,7 @@ class Reader {
     const out: JsonObject = {};
     let ordered = true;
     let last = -1;
+    let emptyLists: string[] | undefined;
     const source = value as Record<string, unknown>;
     for (const key in source) {
       const field = type.byName.get(key);
@@ -78,7 +82,10 @@ class Reader {
       this.#path.push(field);
       const checked = this.#field(field, source[key]);
       this.#path.pop();
-      if (checked === NONE) continue;
+      if (checked === NONE) {
+        if (type.notesEmptyLists && Array.isArray(source[key])) emptyLists = [...(emptyLists ?? []), key];
+        continue;
+      }
       if (field.index < last) ordered = false;
       last = field.index;
       out[key] = checked as JsonValue;
@@ -91,7 +98,9 @@ class Reader {
     }
     this.#owner = outer;
     this.#depth--;
-    return ordered ? out : inOrder(type, out);
+    const struct = ordered ? out : inOrder(type, out);
+    if (emptyLists !== undefined) rememberEmptyLists(struct, emptyLists);
+    return struct;
   }
 
   #field(field: FieldPlan, value: unknown): Checked {
@@ -99,6 +108,7 @@ class Reader {
       return field.always ? field.zero() : NONE;
     }
     const checked = this.#value(field, value);
+    if (checked === null) return field.always ? field.zero() : NONE;
     if (!field.omitsZero) return checked;
     if (field.code === plan.LIST) return (checked as unknown[]).length === 0 ? NONE : checked;
     if (field.code === plan.MAP) return isEmpty(checked as JsonObject) ? NONE : checked;
@@ -205,11 +215,12 @@ class Reader {
     }
   }
 
-  #time(of: ValuePlan, value: unknown): string {
+  /** Go's zero time is the same as null. */
+  #time(of: ValuePlan, value: unknown): string | null {
     if (typeof value !== "string") throw this.#mismatch(value, "string");
     const isMicro = of.code === plan.MICRO_TIME;
     const text = isMicro ? canonicalMicroTime(value) : canonicalTime(value);
-    if (text !== undefined) return text;
+    if (text !== undefined) return text === (isMicro ? ZERO_MICRO_TIME : ZERO_TIME) ? null : text;
     throw new DecodeError(timeErrorText(value, isMicro), this.#pathText());
   }
 

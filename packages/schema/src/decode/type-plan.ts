@@ -146,9 +146,12 @@ export class TypePlan {
   readonly byName = new Map<string, FieldPlan>();
   /** Fields that are written even where they are absent, in order. */
   readonly always: FieldPlan[] = [];
+  /** Its strategy asks `wasSentEmpty`. */
+  readonly notesEmptyLists: boolean;
 
   constructor(type: TypeTable, resolve: Resolve) {
     this.type = type;
+    this.notesEmptyLists = type.name === "io.k8s.api.core.v1.PodStatus";
     type.fields.forEach((field, index) => {
       const plan = new FieldPlan(field, index, resolve);
       this.fields.push(plan);

@@ -4,7 +4,7 @@
  * of a deletion.
  */
 import { addToGroup, type Int64, ownField, semanticEqual } from "@quorate/object";
-import { FieldErrors, type KindRules, type StrategyContext } from "@quorate/schema";
+import { FieldErrors, type KindRules, type StrategyContext, wasSentEmpty } from "@quorate/schema";
 import type { Container, Pod, PodAffinityTerm, PodStatus } from "@quorate/schema/api/core/v1";
 import { podAffinityTerms } from "./affinity-terms.ts";
 import {
@@ -18,7 +18,7 @@ import { completePodResources } from "./pod-level-resources.ts";
 import { qosClassOf } from "./qos.ts";
 import { validateAppArmor } from "./validation/security-context.ts";
 
-/** An older kubelet that does not know these must not wipe them. */
+/** An older kubelet that does not know these must not wipe them; an empty list does. */
 const EARLIER_STATUS_KEPT = ["qosClass", "observedGeneration"] as const;
 const STATUS_KEPT = [
   ...EARLIER_STATUS_KEPT,
@@ -67,7 +67,12 @@ export const podStrategy: KindRules<Pod> = {
       copyField(next.metadata, current.metadata, "ownerReferences");
       dropInitContainerAnnotations(next.metadata);
       for (const key of gates.hasChange("ClaimStatusesKept") ? STATUS_KEPT : EARLIER_STATUS_KEPT)
-        if (next.status[key] === undefined) copyField(next.status, current.status, key);
+        if (
+          next.status[key] === undefined &&
+          current.status[key] !== undefined &&
+          !wasSentEmpty(next.status, key)
+        )
+          copyField(next.status, current.status, key);
       keepObservedGenerations(next.status, current.status);
     },
     ephemeralcontainers(next, current) {
