@@ -107,7 +107,7 @@ func resourceOf(docs *discoveryDocs, doc groupVersionDoc, resource apiResource) 
 		StorageVersionHash: resource.StorageVersionHash, Key: specialKeys[id], Flags: resourceFlags[id],
 		FieldSelectors: fieldSelectors[id],
 	}
-	// Its older versions allow updates without a resourceVersion.
+	// Its older versions allow updates without a resourceVersion, and a DELETE of them returns the object.
 	if id == "devicetaintrules.resource.k8s.io" && doc.version == "v1" {
 		row.Flags = "n"
 	}
@@ -231,6 +231,7 @@ var resourceFlags = map[string]string{
 	"leases.coordination.k8s.io":                                     "nc",
 	"runtimeclasses.node.k8s.io":                                     "nc",
 	"deviceclasses.resource.k8s.io":                                  "d",
+	"devicetaintrules.resource.k8s.io":                               "d",
 	"resourceclaims.resource.k8s.io":                                 "d",
 	"resourceclaimtemplates.resource.k8s.io":                         "d",
 	"resourceslices.resource.k8s.io":                                 "d",
