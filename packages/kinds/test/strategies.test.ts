@@ -241,3 +241,24 @@ test("warnings are about what is written", (t) => {
   t.regex(about().join(), /^spec\.loadBalancerIP: [^,]*$/);
   t.regex(about("status").join(), /^status\.loadBalancer\.ingress\[0\]: [^,]*$/);
 });
+
+test("deleting a DeviceTaintRule returns the object in the versions before v1", (t) => {
+  const all = builtinSchema({ isEnabled: () => true });
+  const returnsObject = (version: string) =>
+    all.findKnownResource("resource.k8s.io", version, "devicetaintrules")?.flags.deleteReturnsObject;
+  t.deepEqual(["v1alpha3", "v1beta2", "v1"].map(returnsObject), [true, true, false]);
+});
+
+test("a note that was cut at the limit inside a character is not too long", (t) => {
+  const errorsOf = (bytes: number) => {
+    const event = {
+      ...object("Event", "events.k8s.io/v1", {}),
+      ...{ reportingController: "c", reportingInstance: "i", action: "A", reason: "R", type: "Normal" },
+      eventTime: "2026-01-01T00:00:00.000000Z",
+      regarding: { namespace: "ns" },
+      note: Buffer.from(`${"x".repeat(1023)}€`).toString("utf8", 0, bytes),
+    };
+    return strategyOf("events.k8s.io", "v1", "Event").validateCreate(event, context).length;
+  };
+  t.deepEqual([1024, 1026].map(errorsOf), [0, 1]);
+});

@@ -3,7 +3,7 @@
  * creation only their series may change. Errors name the fields of core/v1.
  */
 import { type FieldError, jsonEqual } from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
+import { exceedsBytes, FieldErrors } from "@quorate/schema";
 import type { Event } from "@quorate/schema/api/core/v1";
 import { type AnyEvent, asCoreEvent } from "./conversion.ts";
 
@@ -27,7 +27,7 @@ function validateAnyEvent(event: Event, reporter: string): FieldErrors {
 /** Events with an eventTime need a reporter, an action and a reason. Their limits count bytes. */
 function validateReport(event: Event, reporter: string, errors: FieldErrors): void {
   const limit = (key: "reportingInstance" | "action" | "reason" | "message", bytesMax: number) => {
-    if (Buffer.byteLength(event[key] ?? "") <= bytesMax) return;
+    if (!exceedsBytes(event[key] ?? "", bytesMax)) return;
     errors.invalid(key, "", `can have at most ${bytesMax} characters`);
   };
   if (!event.reportingComponent) errors.required(reporter);

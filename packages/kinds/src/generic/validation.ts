@@ -11,7 +11,7 @@ import {
   parseIp,
   required,
 } from "@quorate/object";
-import type { FieldErrors, StrategyContext } from "@quorate/schema";
+import { exceedsBytes, type FieldErrors, type StrategyContext } from "@quorate/schema";
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "@quorate/schema/api/meta/v1";
 
 /** What validation needs of a request to know which rules apply. */
@@ -45,7 +45,7 @@ export function validateConditions(
     if (!condition.lastTransitionTime) errors.required(`${at}.lastTransitionTime`);
     errors.requiredString(condition, "reason", at, checkConditionReason);
     if (Buffer.byteLength(reason) > REASON_BYTES_MAX) errors.tooLong(`${at}.reason`, REASON_BYTES_MAX);
-    if (Buffer.byteLength(message) > MESSAGE_BYTES_MAX) errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
+    if (exceedsBytes(message, MESSAGE_BYTES_MAX)) errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
   });
 }
 

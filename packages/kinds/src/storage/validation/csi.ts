@@ -1,6 +1,6 @@
 /** Validation of CSIDrivers, CSINodes and CSIStorageCapacities. */
 import { type FieldError, Quantity } from "@quorate/object";
-import { FieldErrors, POINTER, type StrategyContext } from "@quorate/schema";
+import { exceedsBytes, FieldErrors, POINTER, type StrategyContext } from "@quorate/schema";
 import type {
   CSIDriver,
   CSINode,
@@ -166,7 +166,7 @@ function validateHealthCondition(
   errors.requiredString(condition, "reason", field, checkConditionReason);
   if (Buffer.byteLength(reason) > HEALTH_REASON_BYTES_MAX)
     errors.tooLong(`${field}.reason`, HEALTH_REASON_BYTES_MAX);
-  if (Buffer.byteLength(message) > HEALTH_MESSAGE_BYTES_MAX) {
+  if (exceedsBytes(message, HEALTH_MESSAGE_BYTES_MAX)) {
     errors.tooLong(`${field}.message`, HEALTH_MESSAGE_BYTES_MAX);
   }
   errors.oneOf(condition, "accessMode", field, ACCESS_MODES, POINTER);

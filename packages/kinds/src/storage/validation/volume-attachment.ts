@@ -1,6 +1,6 @@
 /** Validation of VolumeAttachments. */
 import type { FieldError } from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
+import { exceedsBytes, FieldErrors } from "@quorate/schema";
 import type {
   VolumeAttachment,
   VolumeAttachmentSource,
@@ -56,8 +56,7 @@ function validateStatus(status: VolumeAttachmentStatus | undefined, errors: Fiel
   }
   for (const key of ["attachError", "detachError"] as const) {
     const { message = "", errorCode = 0 } = status?.[key] ?? {};
-    if (Buffer.byteLength(message) > MESSAGE_BYTES_MAX)
-      errors.tooLong(`status.${key}.message`, MESSAGE_BYTES_MAX);
+    if (exceedsBytes(message, MESSAGE_BYTES_MAX)) errors.tooLong(`status.${key}.message`, MESSAGE_BYTES_MAX);
     if (errorCode < 0) {
       errors.invalid(`status.${key}.errorCode`, errorCode, "must be between 0 and 2147483647, inclusive");
     }

@@ -3,9 +3,11 @@
  * `generated/validation-tags.json`: prefixes, a name and an argument, as in
  * `beta:ifEnabled(HPAScaleToZero):minimum=0`. Rules run only for a value that is new or has changed.
  */
+
 import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
 import { type FieldError, type JsonObject, semanticEqual } from "@quorate/object";
 import type { FieldTable } from "../../kind.ts";
+import { exceedsBytes } from "../exceeds-bytes.ts";
 import type { FieldErrors } from "../field-errors.ts";
 import { IMMUTABLE } from "../metadata.ts";
 import { CUSTOM_CHECKS, FORMATS } from "./formats.ts";
@@ -114,8 +116,7 @@ function plainRule({ name, argument }: RuleText, field: RuleField): Rule {
       return ({ errors }, path, value) =>
         String(value) === argument && errors.invalid(path, value, `must not be equal to ${argument}`);
     case "maxBytes":
-      return ({ errors }, path, value) =>
-        Buffer.byteLength(value as string) > limit && errors.tooLong(path, limit);
+      return ({ errors }, path, value) => exceedsBytes(value as string, limit) && errors.tooLong(path, limit);
     case "maxLength":
       return ({ errors }, field, value) => {
         const text = value as string;

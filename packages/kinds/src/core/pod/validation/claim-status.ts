@@ -1,6 +1,6 @@
 /** Validation of what a pod's status says about resource claims and allocated devices. */
 import { checkDns1123Subdomain, objectJson, ownField, Quantity } from "@quorate/object";
-import type { FieldErrors } from "@quorate/schema";
+import { exceedsBytes, type FieldErrors } from "@quorate/schema";
 import type {
   Container,
   PodExtendedResourceClaimStatus,
@@ -174,8 +174,7 @@ function validateHealth(devices: readonly ResourceHealth[], field: string, error
     const at = `${field}[${index}]`;
     if (!HEALTH.includes(health)) errors.notSupported(`${at}.health`, health, HEALTH);
     if (message === "") errors.required(`${at}.message`, "must be non-empty if specified");
-    if (Buffer.byteLength(message ?? "") > MESSAGE_BYTES_MAX)
-      errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
+    if (exceedsBytes(message ?? "", MESSAGE_BYTES_MAX)) errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
     if (seen.has(resourceID)) errors.duplicate(`${at}.resourceID`, resourceID);
     seen.add(resourceID);
   });
