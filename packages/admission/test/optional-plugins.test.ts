@@ -54,6 +54,7 @@ testPlugin("NamespaceAutoProvision", "a namespace comes with its first object", 
   await fixture.admit(account, { namespace: "new" });
   const made = (await fixture.stores.store("", "namespaces").get("", "new")).decode();
   t.deepEqual(made.spec, { finalizers: ["kubernetes"] });
+  t.is(made.metadata.managedFields?.[0]?.manager, "kube-apiserver");
 });
 
 testPlugin("NamespaceExists", "nothing is written where no namespace is", async (t, { admit }) => {

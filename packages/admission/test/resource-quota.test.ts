@@ -9,7 +9,8 @@ async function addQuota(
   name = "quota",
 ): Promise<void> {
   if (name === "quota") await fixture.add(account("default"));
-  const metadata = { name, namespace: "default" };
+  const entry = { manager: "m", operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1" } as const;
+  const metadata = { name, namespace: "default", managedFields: [{ ...entry, fieldsV1: { "f:spec": {} } }] };
   await fixture.add({ kind: "ResourceQuota", apiVersion: "v1", metadata, spec: { hard, ...spec } as never });
   const used = Object.fromEntries(Object.keys(hard).map((key) => [key, "0"]));
   const context = { namespace: "default", subresource: "status", now: "2026-01-01T00:00:00Z" } as const;
@@ -41,6 +42,8 @@ test(
     await fixture.admit(configMap);
     await fixture.admit(configMap);
     t.deepEqual(await usedOf(fixture), { configmaps: "2", "count/configmaps": "2" });
+    const { metadata } = (await fixture.stores.store("", "resourcequotas").get("default", "quota")).decode();
+    t.truthy(metadata.managedFields?.find(({ manager }) => manager === "kube-apiserver"));
     const refusal = await rejectionOf(t, () => fixture.admit(configMap));
     t.is(refusal.code, 403);
     const texts = "requested: count/configmaps=1, used: count/configmaps=2, limited: count/configmaps=2";

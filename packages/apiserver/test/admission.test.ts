@@ -111,3 +111,30 @@ test.serial("an eviction deletes with the options that admission has left", asyn
   t.is((await admin.post(`${PODS}/spared/eviction`, eviction)).status, 201);
   t.is((await admin.get(`${PODS}/spared`)).status, 200);
 });
+
+test.serial("admission sees an eviction's write to the budget as the server's own", async (t) => {
+  const { admin } = t.context;
+  const budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
+  const metadata = { name: "guarded" };
+  await admin.post(PODS, pod("guarded"));
+  await admin.patch(`${PODS}/guarded/status`, "merge", { status: { phase: "Running" } });
+  const spec = { selector: {} };
+  await admin.post(budgets, { kind: "PodDisruptionBudget", apiVersion: "policy/v1", metadata, spec });
+  const lastTransitionTime = "2020-01-01T00:00:00Z";
+  const types = ["DisruptionAllowed", "Other"];
+  const conditions = types.map((type) => ({ type, status: "False", reason: "R", lastTransitionTime }));
+  const status = { observedGeneration: 1, disruptionsAllowed: 1, conditions };
+  await admin.patch(`${budgets}/guarded/status`, "merge", { status });
+  const writers: string[] = [];
+  t.teardown(() => Object.assign(admission, { validate: note("validate") }));
+  admission.validate = ({ subresource, user }) => void (subresource === "status" && writers.push(user.name));
+  const eviction = { kind: "Eviction", apiVersion: "policy/v1", metadata };
+  for (const query of ["?dryRun=All", ""])
+    t.is((await admin.post(`${PODS}/guarded/eviction${query}`, eviction)).status, 201);
+  t.deepEqual(writers, ["system:apiserver"]);
+  const { json } = await admin.get(`${budgets}/guarded`);
+  t.true(
+    json.metadata.managedFields.some(({ manager }: { manager: string }) => manager === "kube-apiserver"),
+  );
+  t.like(json.status.conditions, [{ reason: "InsufficientPods", lastTransitionTime }, { type: "Other" }]);
+});

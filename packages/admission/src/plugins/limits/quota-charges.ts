@@ -22,6 +22,7 @@ const WRITER = {
   userName: "system:apiserver",
   userGroups: ["system:masters"],
   dryRun: false,
+  manager: "kube-apiserver",
 } as const;
 
 /** One per server. */

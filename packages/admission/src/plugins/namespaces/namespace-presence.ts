@@ -38,7 +38,7 @@ export class NamespaceAutoProvision implements AdmissionPlugin {
     this.#schema
       .kindOf(this.#schema.findResourceOfKind("", "v1", "Namespace")!)
       .applyDefaults(object, { now });
-    const by = { userName: "system:apiserver", userGroups: ["system:masters"] };
+    const by = { userName: "system:apiserver", userGroups: ["system:masters"], manager: "kube-apiserver" };
     const context = { ...by, namespace: "", subresource: "", dryRun: false, now } as const;
     try {
       await this.#stores.store("", "namespaces").create(object as KubernetesObject, context);

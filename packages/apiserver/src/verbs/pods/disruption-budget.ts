@@ -1,7 +1,6 @@
 /** Finds a pod's PodDisruptionBudgets, and decrements their allowed disruptions. */
 import {
   forbiddenAccess,
-  formatTime,
   type JsonObject,
   type KubernetesObject,
   type LabelSelectorSpec,
@@ -14,6 +13,7 @@ import {
 } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import type { ResourceRequest } from "../../resource-request.ts";
+import { updateStatusAsServer } from "../update-status-as-server.ts";
 
 /** Bound: evicted pods that a budget's controller has not confirmed yet. */
 const DISRUPTED_PODS_MAX = 2000;
@@ -43,48 +43,42 @@ export function letsUnhealthyGo(budget: KubernetesObject, isReady: boolean): boo
   return desired > 0 && numberIn(budget.status, "currentHealthy") >= desired;
 }
 
-/** Throws a 429 or 403 where the budget allows no disruption now. */
+/** Throws a 429 or 403 where the budget allows no disruption now, or what admission says of the write. */
 export async function takeFromBudget(
-  request: ResourceRequest,
-  { metadata }: KubernetesObject,
+  { api }: ResourceRequest,
+  listed: KubernetesObject,
   podName: string,
   dryRun: boolean,
 ): Promise<void> {
-  const { api } = request;
-  const change = (current: KubernetesObject | undefined): KubernetesObject => {
-    const budget = current!;
-    requireAllowance(budget, api.schema.gates.hasChange("BudgetCauseInForbidden"));
+  const hasCause = api.schema.gates.hasChange("BudgetCauseInForbidden");
+  if (dryRun) return requireAllowance(listed, hasCause);
+  const store = api.stores.store(BUDGETS.group, BUDGETS.resource);
+  await updateStatusAsServer(api, store, listed.metadata, (budget, now) => {
+    requireAllowance(budget, hasCause);
     budget.status ??= {};
     const { status } = budget;
     const left = numberIn(status, "disruptionsAllowed") - 1;
     status.disruptionsAllowed = left;
-    if (left === 0) markUsedUp(status, formatTime(api.clock.wallMs()));
-    status.disruptedPods = {
-      ...objectIn(status, "disruptedPods"),
-      [podName]: formatTime(api.clock.wallMs()),
-    };
-    return budget;
-  };
-  const context = request.writeContext("status", dryRun);
-  const store = api.stores.store(BUDGETS.group, BUDGETS.resource);
-  await store.update(metadata.namespace ?? "", metadata.name ?? "", change, context);
+    if (left === 0) markUsedUp(status, now);
+    status.disruptedPods = { ...objectIn(status, "disruptedPods"), [podName]: now };
+  });
 }
 
+/** The condition keeps its place, and its time unless its status changes. */
 function markUsedUp(status: JsonObject, now: string): void {
   const type = "DisruptionAllowed";
-  const others = objectsIn(status, "conditions").filter((item) => item.type !== type);
-  const { observedGeneration } = status;
-  status.conditions = [
-    ...others,
-    {
-      type,
-      status: "False",
-      observedGeneration,
-      lastTransitionTime: now,
-      reason: "InsufficientPods",
-      message: "",
-    },
-  ];
+  const conditions = [...objectsIn(status, "conditions")];
+  const index = conditions.findIndex((item) => item.type === type);
+  const former = conditions[index];
+  conditions[index < 0 ? conditions.length : index] = {
+    type,
+    status: "False",
+    observedGeneration: status.observedGeneration,
+    lastTransitionTime: former?.status === "False" ? former.lastTransitionTime : now,
+    reason: "InsufficientPods",
+    message: "",
+  };
+  status.conditions = conditions;
 }
 
 function requireAllowance({ metadata, status }: KubernetesObject, hasCause: boolean): void {
