@@ -1,5 +1,6 @@
 /** A kubelet's requests on behalf of its pods: service account tokens and certificates. */
 import { messageOf } from "@quorate/base";
+import { aggregateText } from "@quorate/config";
 import {
   hasField,
   type JsonObject,
@@ -11,7 +12,6 @@ import {
   stringsIn,
 } from "@quorate/object";
 import { parsePemCertificateRequest } from "@quorate/pki";
-import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionRequest } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
 import { isMirrorPod } from "../pods/mirror-pod.ts";
@@ -31,6 +31,14 @@ const MIGRATED_DRIVERS = Object.entries({
   portworxVolume: "pxd.portworx.com",
   vsphereVolume: "csi.vsphere.vmware.com",
 });
+
+/** The spec of an object that a volume leads to; undefined if it is missing. */
+type FindSpec = (
+  group: string,
+  singular: string,
+  namespace: string,
+  name: string,
+) => Promise<JsonObject | undefined>;
 
 /** A token must be bound to a pod on the node, for an audience that the pod requests. */
 export async function admitToken(
@@ -68,7 +76,17 @@ async function requireAudience(
   const audiences = stringsIn(request.object?.spec, "audiences");
   if (audiences.length > 1) throw deny(request, "node may only request 0 or 1 audiences");
   const audience = audiences[0] ?? "";
-  if (await requestsAudience(pod, audience, dependencies.objects)) return;
+  const missing: string[] = [];
+  const findSpec: FindSpec = async (group, singular, namespace, name) => {
+    const found =
+      name === "" ? undefined : await dependencies.objects.find(group, `${singular}s`, namespace, name);
+    if (found === undefined) missing.push(notFound({ group, resource: singular }, name).message);
+    return found && objectIn(found.decode(), "spec");
+  };
+  if (await requestsAudience(pod, audience, findSpec)) return;
+  // Compat: no role is asked while it is unknown what a volume requests.
+  if (missing.length > 0)
+    throw deny(request, `error validating audience "${audience}": ${aggregateText(missing)}`);
   const verb = "request-serviceaccounts-token-audience";
   const { user, name } = request;
   if (await isGranted(request, dependencies, { verb, resource: audience, name })) return;
@@ -89,7 +107,7 @@ async function isGranted(
 async function requestsAudience(
   pod: KubernetesObject,
   audience: string,
-  objects: ObjectLookup,
+  findSpec: FindSpec,
 ): Promise<boolean> {
   for (const volume of objectsIn(pod.spec, "volumes")) {
     const tokens = objectsIn(objectIn(volume, "projected"), "sources").filter((source) =>
@@ -97,27 +115,22 @@ async function requestsAudience(
     );
     if (tokens.some((source) => stringIn(objectIn(source, "serviceAccountToken"), "audience") === audience))
       return true;
-    const driver = await driverOf(pod, volume, objects);
+    const driver = await driverOf(pod, volume, findSpec);
     if (driver === "") continue;
-    const requested = objectsIn(
-      (await objects.find("storage.k8s.io", "csidrivers", "", driver))?.decode().spec,
-      "tokenRequests",
-    );
+    const requested = objectsIn(await findSpec("storage.k8s.io", "csidriver", "", driver), "tokenRequests");
     if (requested.some((token) => stringIn(token, "audience") === audience)) return true;
   }
   return false;
 }
 
-async function driverOf(pod: KubernetesObject, volume: JsonObject, objects: ObjectLookup): Promise<string> {
+async function driverOf(pod: KubernetesObject, volume: JsonObject, findSpec: FindSpec): Promise<string> {
   const claim = hasField(volume, "ephemeral")
     ? `${pod.metadata.name}-${stringIn(volume, "name")}`
     : stringIn(objectIn(volume, "persistentVolumeClaim"), "claimName");
   if (claim === "") return driverOfSource(volume);
-  const bound = await objects.find("", "persistentvolumeclaims", pod.metadata.namespace ?? "", claim);
-  const name = stringIn(bound?.decode().spec, "volumeName");
-  if (name === "") return "";
-  const found = await objects.find("", "persistentvolumes", "", name);
-  return driverOfSource(found?.decode().spec);
+  const bound = await findSpec("", "persistentvolumeclaim", pod.metadata.namespace ?? "", claim);
+  if (bound === undefined) return "";
+  return driverOfSource(await findSpec("", "persistentvolume", "", stringIn(bound, "volumeName")));
 }
 
 function driverOfSource(source: JsonObject | undefined): string {

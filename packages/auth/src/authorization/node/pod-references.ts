@@ -72,10 +72,11 @@ function addVolume(pod: KubernetesObject, volume: JsonObject, add: Add): void {
 
 /** Claims of a template have their names in the status, once they are created. */
 function addClaims(pod: KubernetesObject, add: Add): void {
-  for (const claim of objectsIn(pod.spec, "resourceClaims"))
-    add("resourceclaims", stringIn(claim, "resourceClaimName"));
-  for (const claim of objectsIn(pod.status, "resourceClaimStatuses")) {
-    add("resourceclaims", stringIn(claim, "resourceClaimName"));
+  const statuses = objectsIn(pod.status, "resourceClaimStatuses");
+  const generated = new Map(statuses.map((status) => [status.name, status]));
+  for (const claim of objectsIn(pod.spec, "resourceClaims")) {
+    const naming = hasField(claim, "resourceClaimTemplateName") ? generated.get(claim.name) : claim;
+    add("resourceclaims", stringIn(naming, "resourceClaimName"));
   }
   add("resourceclaims", stringIn(objectIn(pod.status, "extendedResourceClaimStatus"), "resourceClaimName"));
 }
