@@ -14,6 +14,7 @@ import {
 } from "@quorate/object";
 
 const RETRY_AFTER_SECONDS = 1;
+const UNKNOWN_OUTCOMES = ["TIMEOUT", "LEADER_CHANGED", "UNAVAILABLE", "STOPPED"];
 
 /**
  * The StatusError of anything that a Kv call has thrown; StatusErrors and foreign errors pass through
@@ -48,6 +49,12 @@ export function statusOfKvError(error: unknown): unknown {
     default:
       return internalError(messageOf(error), { cause: error });
   }
+}
+
+/** The same for a call that precedes a write: whatever its outcome, the write was not sent. */
+export function statusBeforeWrite(error: unknown): unknown {
+  if (!hasCode(error) || !UNKNOWN_OUTCOMES.includes(error.code)) return statusOfKvError(error);
+  return unavailable(`the store is not available, and nothing was written: ${messageOf(error)}`);
 }
 
 function unavailable(message: string): StatusError {

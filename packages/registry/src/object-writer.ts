@@ -7,7 +7,7 @@ import { type Clock, hasCode } from "@quorate/base";
 import type { CommitTimes, Compare, KeyValue, Kv, RequestOp, TxnRequest, TxnResponse } from "@quorate/mvcc";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
-import { statusOfKvError } from "./kv-status.ts";
+import { statusBeforeWrite, statusOfKvError } from "./kv-status.ts";
 import type { LeasePool } from "./lease-pool.ts";
 
 /** The outcome of a conditional write. */
@@ -166,7 +166,11 @@ export class ObjectWriter {
   ): Promise<Tried> {
     const bytes = this.#bytesOf(key);
     for (let isAgain = false; ; isAgain = true) {
-      const lease = this.#leases ? await this.#leases.take() : 0n;
+      const lease = this.#leases
+        ? await this.#leases.take().catch((error: unknown) => {
+            throw statusBeforeWrite(error);
+          })
+        : 0n;
       const put: RequestOp = { op: "put", request: { key: bytes, value: stored, lease } };
       try {
         return await this.#commit(bytes, revision, put, companions);

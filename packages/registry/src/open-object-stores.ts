@@ -27,7 +27,7 @@ export interface ObjectStoresOptions extends ObjectKv {
   readonly root?: string;
   /** How long a read may wait for the cache to catch up with the store; default 10 s. */
   readonly requestTimeoutMs?: number;
-  /** The TTL of Events (--event-ttl); default 1 h. */
+  /** The TTL of Events (--event-ttl); default 1 h, 0: they never expire. */
   readonly eventTtlSeconds?: number;
   /**
    * Where cluster IPs come from until there are ServiceCIDRs (--service-cluster-ip-range); default
@@ -112,7 +112,7 @@ class KvObjectStores implements ObjectStores {
     });
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);
     // Node ports are written in the transaction of their Service, so they are in its Kv.
-    const { kv, feed } = backendOf(SERVICES_PREFIX);
+    const { kv, feed, freshness } = backendOf(SERVICES_PREFIX);
     this.#directory.open(
       openServiceHooks({
         kv,
@@ -126,7 +126,7 @@ class KvObjectStores implements ObjectStores {
         endpoints: () => this.store("", "endpoints"),
         serviceCidrs,
         nodePorts,
-        loaded: started,
+        caughtUp: () => started().then(() => freshness.latest()),
       }),
     );
     for (const backend of this.#backends) {

@@ -29,7 +29,8 @@ export interface StoreOverride extends ObjectKv {
 export interface StoreBackend extends ObjectKv {
   readonly feed: ChangeFeed;
   readonly freshness: CacheFreshness;
-  readonly eventLeases: LeasePool;
+  /** Undefined if Events do not expire. */
+  readonly eventLeases: LeasePool | undefined;
 }
 
 /** The settings that all backends share; see ObjectStoresOptions. */
@@ -58,6 +59,6 @@ export function openStoreBackend(
     isStale,
     feed,
     freshness: new CacheFreshness(feed, clock, requestTimeoutMs),
-    eventLeases: new LeasePool(kv, clock, eventTtlSeconds),
+    eventLeases: eventTtlSeconds > 0 ? new LeasePool(kv, clock, eventTtlSeconds) : undefined,
   };
 }

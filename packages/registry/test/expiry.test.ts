@@ -1,3 +1,5 @@
+import { CodedError } from "@quorate/base";
+import type { StatusError } from "@quorate/object";
 import test from "ava";
 import { settle } from "./support/faulty-kv.ts";
 import { context, openStores } from "./support/open-stores.ts";
@@ -54,4 +56,32 @@ test("a shared lease that is gone is replaced by another", async (t) => {
   await events.create(event("b"), context("ns"));
   t.is((await kv.leases()).length, 1);
   t.is((await events.get("ns", "b")).name, "b");
+});
+
+test("with a time to live of 0, events have no lease and stay", async (t) => {
+  const { stores, clock, kv } = await openStores(t, { eventTtlSeconds: 0 });
+  const events = stores.store("", "events");
+  await events.create(event("a"), context("ns"));
+  t.deepEqual(await kv.leases(), []);
+  clock.advance(60_000);
+  await settle();
+  t.is((await events.get("ns", "a")).name, "a");
+});
+
+test("a failed lease grant has the store's status, and never an unknown outcome", async (t) => {
+  const { stores, kv } = await openStores(t);
+  const events = stores.store("", "events");
+  const statuses = {
+    NO_LEADER: 503,
+    TIMEOUT: 503,
+    LEADER_CHANGED: 503,
+    TOO_MANY_REQUESTS: 429,
+    NO_SPACE: 507,
+  };
+  for (const [code, expected] of Object.entries(statuses)) {
+    kv.leaseGrant = () => Promise.reject(new CodedError(code, code));
+    const { status } = await t.throwsAsync<StatusError>(events.create(event("a"), context("ns")));
+    t.is(status?.code, expected, code);
+    if (expected === 503) t.is(status.details?.retryAfterSeconds, 1, code);
+  }
 });

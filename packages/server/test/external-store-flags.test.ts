@@ -49,6 +49,12 @@ test("without one the store is the member's own", async (t) => {
   t.is(options.apiServer.keyPrefix, "/registry");
 });
 
+test("--event-ttl is rounded down to seconds, as in kube-apiserver", async (t) => {
+  const secondsOf = async (ttl: string) =>
+    (await complete(t, `--event-ttl=${ttl}`)).apiServer.eventTtlSeconds;
+  t.deepEqual([await secondsOf("900ms"), await secondsOf("1900ms")], [0, 1]);
+});
+
 const refused: readonly (readonly [why: RegExp, ...args: string[]])[] = [
   [/--etcd-certfile needs --etcd-keyfile/, "--etcd-servers=http://a:1", "--etcd-certfile=/b"],
   [/--etcd-keyfile needs --etcd-certfile/, "--etcd-servers=http://a:1", "--etcd-keyfile=/b"],

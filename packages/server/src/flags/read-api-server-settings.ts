@@ -39,7 +39,8 @@ export async function readApiServerSettings(
     kubelets: kubeletSettingsOf(flags),
     serviceRanges: flags.serviceClusterIpRange,
     nodePorts: nodePortsOf(flags),
-    eventTtlSeconds: Math.ceil(flags.eventTtl / 1000),
+    // As in kube-apiserver, less than a second is 0: no expiry.
+    eventTtlSeconds: Math.floor(flags.eventTtl / 1000),
     // Compat: to kube-apiserver it is a path, so `kubernetes.io` and `/kubernetes.io/` name the same keys.
     keyPrefix: flags.etcdPrefix.replace(/^\/?/, "/").replace(/\/+$/, ""),
     limits: requestLimits(flags),
