@@ -1,5 +1,5 @@
 import { ManualClock } from "@quorate/base";
-import { type Kv, LocalKv } from "@quorate/mvcc";
+import { type CallOptions, type Kv, LocalKv } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import { StoreElection } from "../src/member/store-election.ts";
 
@@ -99,4 +99,58 @@ test("a lease that was taken away ends the lead", async (t) => {
   await kv.leaseRevoke(pair!.lease);
   await pass(10_000);
   t.deepEqual(changes, [false, true]);
+});
+
+for (const isWatching of [true, false]) {
+  test(`who loses its key stops to lead ${isWatching ? "at once" : "at its next renewal"}`, async (t) => {
+    const { kv, candidate, pass } = await open(t);
+    if (!isWatching) {
+      const watch = kv.watch.bind(kv);
+      kv.watch = (request, sink) => watch(request, { ...sink, batch: () => {} });
+    }
+    const first = candidate("a");
+    await settle();
+    const { id: lease } = await kv.leaseGrant({ id: 0n, ttlSeconds: 600 });
+    await kv.deleteRange({ key: Buffer.from(KEY) });
+    await kv.put({ key: Buffer.from(KEY), value: Buffer.from("b"), lease });
+    await (isWatching ? settle() : pass(3_500));
+    t.false(first.isLeader);
+  });
+}
+
+test("a key that was deleted, or written without a lease, is taken again", async (t) => {
+  const { kv, candidate, pass } = await open(t);
+  const only = candidate("a");
+  await settle();
+  const key = Buffer.from(KEY);
+  for (const change of [() => kv.deleteRange({ key }), () => kv.put({ key, value: Buffer.from("x") })]) {
+    await change();
+    await settle();
+    await pass(1, 1);
+    t.true(only.isLeader);
+    t.is(Buffer.from((await kv.range({ key })).kvs[0]?.value ?? []).toString(), "a");
+  }
+});
+
+test("a leader only reads, so that it outlasts a full store and adds no revision", async (t) => {
+  const { kv, candidate, pass } = await open(t);
+  const only = candidate("a");
+  await settle();
+  kv.txn = () => Promise.reject(new Error("no space"));
+  const { revision } = kv.store;
+  await pass(20_000);
+  t.deepEqual([only.isLeader, kv.store.revision], [true, revision]);
+});
+
+test("resigning does not wait long for a store that is gone", async (t) => {
+  const { kv, candidate } = await open(t);
+  const only = candidate("a");
+  await settle();
+  let timeoutMs: number | undefined;
+  kv.leaseRevoke = (_, options?: CallOptions) => {
+    timeoutMs = options?.timeoutMs;
+    return Promise.reject(new Error("no response"));
+  };
+  await only.stop();
+  t.is(timeoutMs, 1_000);
 });

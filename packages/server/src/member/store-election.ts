@@ -3,7 +3,8 @@
  * controllers, as in etcd's own elections.
  *
  * Safety: the leader steps down before its lease can have expired. That time is counted from sending the last
- * successful keep-alive, never from its response.
+ * successful keep-alive, never from its response. It also steps down when its key is deleted or overwritten,
+ * since another candidate takes a free key at once.
  */
 
 import type { Log } from "@quorate/base";
@@ -28,6 +29,14 @@ const LEASE_SECONDS = 10;
 const RENEWALS = 3;
 const AGAIN_MS = 1_000;
 const MARGIN = 0.2;
+/** Bound: how long resigning waits for the store; a lease that is not revoked expires. */
+const RESIGN_MS = 1_000;
+
+/** Whose the key was at a revision. */
+interface Holder {
+  readonly isUs: boolean;
+  readonly revision: number;
+}
 
 /** One candidate of the election. */
 export class StoreElection implements Leadership {
@@ -65,25 +74,23 @@ export class StoreElection implements Leadership {
     this.#timer?.cancel();
     this.#watch?.cancel();
     this.#setLeader(false);
-    if (this.#lease !== 0n) await this.#options.kv.leaseRevoke(this.#lease).catch(() => undefined);
+    if (this.#lease !== 0n) await this.#revoke();
   }
 
+  async #revoke(): Promise<void> {
+    await this.#options.kv.leaseRevoke(this.#lease, { timeoutMs: RESIGN_MS }).catch(() => undefined);
+  }
+
+  /** One round, of the leader as of any other candidate. */
   async #campaign(): Promise<void> {
     try {
-      const { kv, clock, identity } = this.#options;
-      const asked = clock.now();
+      const asked = this.#options.clock.now();
       if (!(await this.#hasLease())) return;
-      const lease = this.#lease;
-      const { succeeded, responses, header } = await kv.txn({
-        compare: [{ key: this.#key, target: "create", createRevision: 0, result: "equal" }],
-        success: [{ op: "put", request: { key: this.#key, value: Buffer.from(identity), lease } }],
-        failure: [{ op: "range", request: { key: this.#key } }],
-      });
-      const [found] = responses;
-      const isOurs = found?.op === "range" && found.response.kvs[0]?.lease === lease;
+      const { isUs, revision } = this.#isLeader ? await this.#read() : await this.#claim();
       if (this.#isStopped) return;
-      if (succeeded || isOurs) await this.#renew(asked);
-      else this.#await(header.revision);
+      if (isUs) this.#leadUntil(asked + this.#leaseMs * (1 - MARGIN));
+      else this.#setLeader(false);
+      this.#await(revision);
     } catch (error) {
       this.#failed(error);
     }
@@ -92,46 +99,53 @@ export class StoreElection implements Leadership {
   /** Renews our lease, or grants a new one. */
   async #hasLease(): Promise<boolean> {
     const { kv } = this.#options;
-    const isAlive = this.#lease !== 0n && (await kv.leaseKeepAlive(this.#lease)) > 0;
-    if (!isAlive) this.#lease = (await kv.leaseGrant({ id: 0n, ttlSeconds: this.#leaseMs / 1_000 })).id;
+    if (this.#lease === 0n || (await kv.leaseKeepAlive(this.#lease)) <= 0) {
+      this.#setLeader(false);
+      this.#lease = (await kv.leaseGrant({ id: 0n, ttlSeconds: this.#leaseMs / 1_000 })).id;
+    }
     if (!this.#isStopped) return true;
-    await kv.leaseRevoke(this.#lease).catch(() => undefined);
+    await this.#revoke();
     return false;
   }
 
-  /** Waits until the key is deleted. Also polls, which renews our lease. */
+  /** No txn: a store without space rejects any that holds a put. */
+  async #read(): Promise<Holder> {
+    const { kvs, header } = await this.#options.kv.range({ key: this.#key });
+    return { isUs: kvs[0]?.lease === this.#lease, revision: header.revision };
+  }
+
+  /** Takes the key if it is absent, or has no lease and so would never expire. */
+  async #claim(): Promise<Holder> {
+    const { kv, identity } = this.#options;
+    const lease = this.#lease;
+    const { succeeded, responses, header } = await kv.txn({
+      compare: [{ key: this.#key, target: "lease", lease: 0n, result: "equal" }],
+      success: [{ op: "put", request: { key: this.#key, value: Buffer.from(identity), lease } }],
+      failure: [{ op: "range", request: { key: this.#key } }],
+    });
+    const [found] = responses;
+    const wasOurs = found?.op === "range" && found.response.kvs[0]?.lease === lease;
+    return { isUs: succeeded || wasOurs, revision: header.revision };
+  }
+
+  /** Waits until the key changes, or our lease is due for renewal. */
   #await(revision: number): void {
     const again = (): void => {
       if (this.#isStopped) return;
       this.#watch?.cancel();
       this.#after(0, () => void this.#campaign());
     };
-    const batch = ({ changes }: { readonly changes: readonly { readonly type: string }[] }): void => {
-      if (changes.some(({ type }) => type === "delete")) again();
+    const batch = ({ changes }: { readonly changes: readonly unknown[] }): void => {
+      if (changes.length === 0) return;
+      this.#setLeader(false);
+      again();
     };
+    this.#after(this.#leaseMs / RENEWALS, again);
     // A failed watch must not cause a busy loop.
     this.#watch = this.#options.kv.watch(
-      { key: this.#key, startRevision: revision + 1, noPut: true },
+      { key: this.#key, startRevision: revision + 1 },
       { batch, closed: () => {} },
     );
-    this.#after(this.#leaseMs / RENEWALS, again);
-  }
-
-  async #renew(asked: number): Promise<void> {
-    const { clock, kv } = this.#options;
-    this.#leadUntil(asked + this.#leaseMs * (1 - MARGIN));
-    this.#after(this.#leaseMs / RENEWALS, async () => {
-      try {
-        const requestedAgain = clock.now();
-        if ((await kv.leaseKeepAlive(this.#lease)) > 0) await this.#renew(requestedAgain);
-        else {
-          this.#setLeader(false);
-          this.#failed(new Error("its lease has ended"));
-        }
-      } catch (error) {
-        this.#failed(error);
-      }
-    });
   }
 
   #leadUntil(end: number): void {
