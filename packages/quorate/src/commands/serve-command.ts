@@ -36,7 +36,9 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
     log,
     leaderChanged: (leader) => void reportToParent({ event: "leader", leader }),
   });
+  let isReady = false;
   const ready = member.untilReady().then(async () => {
+    isReady = true;
     const { host: address, port } = options.apiServer.listen;
     log.info({ address, port, kubeconfig: options.kubeconfigFile }, "ready to serve requests");
     await Promise.all([reportToParent({ event: "ready", leader: member.leader }), notifySystemd("READY=1")]);
@@ -63,9 +65,12 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
     process.exit(1);
   });
   stopping.onSecond(() => process.exit(1));
+  const isStarting = !isReady;
   await member.stop({ transferLeadership: !stopping.isWholeCluster });
   overdue.cancel();
   log.info("stopped");
+  // The abandoned start may hold a call to a KMS plugin, or go on to open the port.
+  if (isStarting) process.exit(0);
 }
 
 async function runServe(flags: ServeFlags, command: Command): Promise<void> {

@@ -21,6 +21,7 @@ import type { MemberOptions } from "./member-options.ts";
 import { openObjectEtcd, openOverrideStores } from "./override-stores.ts";
 import type { RunningApi } from "./serve-api.ts";
 import type { MemberHooks, RunningMember } from "./start-member.ts";
+import { stopOpeningApi } from "./stop-opening-api.ts";
 import { StoreElection } from "./store-election.ts";
 
 /** Below the prefix, so that an etcd user limited to the prefix can take part in the leader election. */
@@ -63,6 +64,7 @@ export async function startExternalMember(
     const servers = options.externalStore!.servers.join(", ");
     await untilStoreResponds(kv, () => log.warn(`no response from --etcd-servers ${servers} yet`));
     await overrides.untilResponding(kv);
+    givenUp.signal.throwIfAborted();
     const leadership = openElection(options, kv, log);
     election = leadership;
     leadership.onChange(() => leaderChanged(leadership.isLeader ? options.name : undefined));
@@ -88,10 +90,7 @@ export async function startExternalMember(
       await (await opening).bootstrapped();
     },
     stop: async () => {
-      const isOpen = election !== undefined;
-      const api = isOpen ? await opening.catch(() => undefined) : undefined;
-      givenUp.abort();
-      await api?.stop();
+      await stopOpeningApi(opening, givenUp);
       await election?.stop();
       await shared?.server.close();
       await overrides.close();

@@ -26,6 +26,7 @@ import {
 } from "./member-api.ts";
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
+import { settled, stopOpeningApi } from "./stop-opening-api.ts";
 
 /**
  * The largest quota that etcd recommends. Its default of 2 GiB is too little for the 150,000 pods that
@@ -187,21 +188,11 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
       await (await opening).bootstrapped();
     },
     stop: async (stopOptions) => {
-      const api = await Promise.race([opening.catch(() => undefined), settled()]);
-      givenUp.abort();
-      await api?.stop();
+      await stopOpeningApi(opening, givenUp);
       await overrides?.close();
       await replica.stop(stopOptions);
     },
   };
-}
-
-/**
- * Resolves after promises that are already settled: a member stopped during start-up does not wait for a
- * quorum.
- */
-function settled(): Promise<undefined> {
-  return new Promise((resolve) => setImmediate(() => resolve(undefined)));
 }
 
 /** Why the API server failed to start: the replica's error, if that was the cause. */
