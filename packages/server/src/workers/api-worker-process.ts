@@ -4,7 +4,10 @@
  */
 import cluster, { type Worker } from "node:cluster";
 import { EventEmitter } from "node:events";
+import type { MetricsSet } from "@quorate/apiserver";
 import { CodedError, startTimer } from "@quorate/base";
+import { closeLostHandovers } from "./lost-handovers.ts";
+import { RetainedCounts } from "./retained-counts.ts";
 import type {
   Collected,
   Command,
@@ -35,6 +38,10 @@ interface WorkerEvents {
 /** Starts, restarts and stops the process; emits its events. */
 export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   readonly number: number;
+  readonly counts: Readonly<Record<MetricsSet, RetainedCounts>> = {
+    metrics: new RetainedCounts(),
+    slis: new RetainedCounts(),
+  };
   readonly #settings: () => WorkerSettings;
   readonly #reports = new Map<number, (report: WorkerReport | undefined) => void>();
   #worker: Worker | undefined;
@@ -72,6 +79,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   start(): void {
     const worker = cluster.fork();
     this.#worker = worker;
+    closeLostHandovers(worker);
     worker.on("message", (message: FromWorker) => this.#hear(worker, message));
     this.#ended = new Promise((resolve) => {
       const end = (how: string) => {
@@ -143,6 +151,8 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     } else if (message.type === "failed") {
       this.emit("failed", new CodedError(message.code, message.message));
     } else if (message.type === "reported") {
+      this.counts.metrics.reported(message.report.metrics);
+      this.counts.slis.reported(message.report.slis);
       this.#reports.get(message.id)?.(message.report);
     } else {
       const { id, what } = message;
@@ -155,6 +165,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   #onEnd(how: string): void {
     if (this.#isReady && performance.now() - this.#readyAt > SETTLED_MS) this.#pauseMs = 0;
     this.#isReady = false;
+    for (const counts of Object.values(this.counts)) counts.ended();
     for (const settle of [...this.#reports.values()]) settle(undefined);
     if (this.#isStopping) return;
     const pauseMs = this.#pauseMs;

@@ -1,8 +1,8 @@
 /**
  * The API server in several processes on one port, which uses more cores. This process holds the port and
- * hands each connection to the next worker in turn, so that a few long HTTP/2 connections are spread evenly
- * and what a dead worker has not taken goes to another. Each worker holds a watch cache of its own and
- * reaches the store's Kv over a socket; this process runs the controllers.
+ * hands each connection to the next free worker in turn, so that a few long HTTP/2 connections are spread
+ * evenly. Each worker holds a watch cache of its own and reaches the store's Kv over a socket; this process
+ * runs the controllers.
  *
  * Bound: seats, limits of requests in flight and memory for them are divided among the workers.
  */
@@ -20,7 +20,7 @@ import type { ApiServerHandle } from "../member/api-server.ts";
 import { type ApiServerSettings, pickApiServerSettings } from "../member/api-server-settings.ts";
 import { ApiWorkerProcess } from "./api-worker-process.ts";
 import { boundHandovers } from "./bound-handovers.ts";
-import { collectedMetrics } from "./collected-metrics.ts";
+import { collectedMetrics, type ReportedWorker, snapshotsOf } from "./collected-metrics.ts";
 import { shareOut } from "./share-out.ts";
 import type { Collected, Command } from "./worker-messages.ts";
 import type { WorkersPlan } from "./workers-plan.ts";
@@ -167,7 +167,10 @@ export class ApiWorkers implements ApiServerHandle {
   /** Applies a command here and in all workers, which get it before any later message. */
   #command(command: Command): void {
     if (command.type === "set-verbosity") void this.#host.setVerbosity?.(command.verbosity);
-    else this.server.resetMetrics(command.set);
+    else {
+      this.server.resetMetrics(command.set);
+      for (const worker of this.#workers) worker.counts[command.set].reset();
+    }
     for (const worker of this.#workers) worker.tell(command);
   }
 
@@ -183,18 +186,20 @@ export class ApiWorkers implements ApiServerHandle {
     return what === "metrics" ? this.#collect() : this.#collectFlows();
   }
 
+  #reports(): Promise<ReportedWorker[]> {
+    return Promise.all(this.#workers.map(async (worker) => ({ worker, report: await worker.report() })));
+  }
+
   async #collect(): Promise<string> {
-    const reports = await Promise.all(
-      this.#workers.map(async (worker) => ({ worker, report: await worker.report() })),
-    );
+    const reports = await this.#reports();
     const text = await collectedMetrics(await this.#host.metrics.getMetricsAsJSON(), reports);
     const delays = reports.flatMap(({ report }) => report?.delaySeconds ?? []);
     return text + ((await this.#host.storeMetrics?.(delays)) ?? "");
   }
 
   async #collectSlis(): Promise<string> {
-    const reports = await Promise.all(this.#workers.map((worker) => worker.report()));
-    return mergeMetrics(reports.flatMap((report) => (report ? [report.slis] : [])));
+    const reports = await this.#reports();
+    return mergeMetrics(reports.flatMap((reported) => snapshotsOf(reported, "slis")));
   }
 
   async #collectFlows(): Promise<string> {

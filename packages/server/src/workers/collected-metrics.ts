@@ -1,11 +1,13 @@
 /** The metrics of a member whose API is served by several processes: their sums, and per-worker figures. */
+import type { MetricsSet } from "@quorate/apiserver";
 import { type MetricsSnapshot, mergeMetrics } from "@quorate/metrics/merge";
 import { familiesText } from "@quorate/metrics/registry";
+import type { ApiWorkerProcess } from "./api-worker-process.ts";
 import type { WorkerReport } from "./worker-messages.ts";
 
-/** A worker, and its report, which is absent while it is down. */
+/** A worker, and its report, which is absent while it is down or slow. */
 export interface ReportedWorker {
-  readonly worker: { readonly number: number; readonly restarts: number };
+  readonly worker: Pick<ApiWorkerProcess, "number" | "restarts" | "counts">;
   readonly report: WorkerReport | undefined;
 }
 
@@ -16,9 +18,17 @@ type Row = readonly [
   of: (reported: ReportedWorker) => number | undefined,
 ];
 
-function sumOf(report: WorkerReport | undefined, name: string): number | undefined {
-  const metric = report?.metrics.find((one) => one.name === name);
-  return metric?.values.reduce((sum, { value }) => sum + value, 0);
+/** What a worker adds to one set of the member's metrics. */
+export function snapshotsOf({ worker, report }: ReportedWorker, set: MetricsSet): MetricsSnapshot[] {
+  return worker.counts[set].snapshots(report !== undefined);
+}
+
+function sumOf(reported: ReportedWorker, name: string): number | undefined {
+  const metrics = snapshotsOf(reported, "metrics")
+    .flat()
+    .filter((one) => one.name === name);
+  if (metrics.length === 0) return undefined;
+  return metrics.flatMap(({ values }) => values).reduce((sum, { value }) => sum + value, 0);
 }
 
 const ROWS: readonly Row[] = [
@@ -33,13 +43,13 @@ const ROWS: readonly Row[] = [
     "quorate_api_worker_requests_total",
     "counter",
     "Number of requests that the API worker has served.",
-    ({ report }) => sumOf(report, "apiserver_request_total"),
+    (reported) => sumOf(reported, "apiserver_request_total"),
   ],
   [
     "quorate_api_worker_cpu_seconds_total",
     "counter",
     "CPU seconds of the worker.",
-    ({ report }) => sumOf(report, "process_cpu_seconds_total"),
+    (reported) => sumOf(reported, "process_cpu_seconds_total"),
   ],
 ];
 
@@ -48,7 +58,7 @@ export async function collectedMetrics(
   own: MetricsSnapshot,
   workers: readonly ReportedWorker[],
 ): Promise<string> {
-  const snapshots = workers.flatMap(({ report }) => (report ? [report.metrics] : []));
+  const snapshots = workers.flatMap((reported) => snapshotsOf(reported, "metrics"));
   const families = ROWS.map(([name, type, help, of]) => {
     const values = workers.flatMap((reported) => {
       const value = of(reported);
