@@ -54,13 +54,3 @@ test("semanticEqual compares by value exactly the fields that the tables call qu
   t.true(names.size > 500);
   t.deepEqual(wrong, []);
 });
-
-test("the zero time is read as null", (t) => {
-  const read = (time: string | null) => {
-    const status = { conditions: [{ lastProbeTime: time }], startTime: time };
-    const pod = { apiVersion: "v1", kind: "Pod", status };
-    return checkObject(typeOf(pod), pod, resolve).object;
-  };
-  t.deepEqual(read("0001-01-01T00:00:00Z"), read(null));
-  t.deepEqual(read("0001-01-01T01:00:00+01:00"), read(null));
-});

@@ -37,8 +37,6 @@ import * as plan from "./type-plan.ts";
 const DEPTH_MAX = 1000;
 /** Bound: kube-apiserver reports no more than this. */
 const UNKNOWN_FIELDS_MAX = 100;
-const ZERO_TIME = "0001-01-01T00:00:00Z";
-const ZERO_MICRO_TIME = "0001-01-01T00:00:00.000000Z";
 const NONE = Symbol("left out");
 
 type Checked = JsonValue | undefined | typeof NONE;
@@ -108,7 +106,6 @@ class Reader {
       return field.always ? field.zero() : NONE;
     }
     const checked = this.#value(field, value);
-    if (checked === null) return field.always ? field.zero() : NONE;
     if (!field.omitsZero) return checked;
     if (field.code === plan.LIST) return (checked as unknown[]).length === 0 ? NONE : checked;
     if (field.code === plan.MAP) return isEmpty(checked as JsonObject) ? NONE : checked;
@@ -215,12 +212,11 @@ class Reader {
     }
   }
 
-  /** Go's zero time is the same as null. */
-  #time(of: ValuePlan, value: unknown): string | null {
+  #time(of: ValuePlan, value: unknown): string {
     if (typeof value !== "string") throw this.#mismatch(value, "string");
     const isMicro = of.code === plan.MICRO_TIME;
     const text = isMicro ? canonicalMicroTime(value) : canonicalTime(value);
-    if (text !== undefined) return text === (isMicro ? ZERO_MICRO_TIME : ZERO_TIME) ? null : text;
+    if (text !== undefined) return text;
     throw new DecodeError(timeErrorText(value, isMicro), this.#pathText());
   }
 
