@@ -143,6 +143,29 @@ test("progress that is asked for is told for the whole stream, behind all events
   t.deepEqual([progress.watch_id, progress.events.length, progress.header?.revision], [-1, 0, 2]);
 });
 
+test("progress for a slow client comes after the events that were written since it asked", async (t) => {
+  const surface = await openSurface(t);
+  const watch = surface.client.open("Watch/Watch");
+  t.teardown(() => watch.cancel());
+  watch.send({ create_request: ALL });
+  await watch.next();
+  const told: string[] = [];
+  for (let round = 0; round < 6; round++) {
+    await surface.client.call("KV/Put", { key: b("large"), value: Buffer.alloc(1_000_000) });
+    watch.send({ progress_request: {} });
+    await put(surface, "a", "1");
+    await put(surface, "a", "2");
+  }
+  for (let covered = 0, count = 0; count < 18; ) {
+    const { events, header } = await watch.next();
+    for (const { kv } of events)
+      if (kv!.mod_revision <= covered) told.push(`${kv!.mod_revision} after ${covered}`);
+    count += events.length;
+    if (events.length === 0) covered = header!.revision;
+  }
+  t.deepEqual(told, []);
+});
+
 test("a client that does not read is caught up from the history, and others are not held up", async (t) => {
   const surface = await openSurface(t);
   const slow = surface.client.open("Watch/Watch");

@@ -396,9 +396,10 @@ export class WatchStream {
     }
   }
 
+  /** Safety: a progress request gets its response at the end of the flush, since later events may follow. */
   #progress(watch: StreamWatch, revision: number): void {
-    if (this.#progressAwaited.delete(watch)) this.#checkProgress();
-    else if (watch.request.progressNotify && revision >= watch.startRevision) {
+    if (this.#progressAwaited.delete(watch)) return;
+    if (watch.request.progressNotify && revision >= watch.startRevision) {
       const start = performance.now();
       this.#send(watchBytes(this.#header(revision), watch.id, []));
       this.#options.times.watchProgress.observe(secondsSince(start));
