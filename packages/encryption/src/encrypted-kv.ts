@@ -86,7 +86,6 @@ export class EncryptedKv implements Kv {
     for (const [decrypted, { watch, isFeed }] of [...this.#watches]) {
       if (!isFeed) continue;
       watch.cancel();
-      this.#watches.delete(decrypted);
       decrypted.closed(new CodedError("COMPACTED", "values can be read that could not be"));
     }
   }
@@ -132,14 +131,15 @@ export class EncryptedKv implements Kv {
   }
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
-    const decrypted = new DecryptingWatch(sink, (batch) => this.#decryptBatch(batch));
-    const watch = this.#kv.watch(request, {
-      batch: (batch) => decrypted.batch(batch),
-      closed: (error) => {
-        this.#watches.delete(decrypted);
-        decrypted.closed(error);
-      },
-    });
+    // Safety: responses wait for a watch until its owner has learnt of its end, which may wait for a key.
+    const closed = (error: Error | undefined): void => {
+      this.#watches.delete(decrypted);
+      sink.closed(error);
+    };
+    const decrypted = new DecryptingWatch({ batch: (batch) => sink.batch(batch), closed }, (batch) =>
+      this.#decryptBatch(batch),
+    );
+    const watch = this.#kv.watch(request, decrypted);
     // A watch that requests previous values reads only a part of the history.
     this.#watches.set(decrypted, { watch, isFeed: request.prevKv !== true });
     return {

@@ -1,6 +1,6 @@
 /** A store whose values are encrypted is still a `Kv`, whether keys are at hand or have to be asked for. */
 import { SystemClock, silent } from "@quorate/base";
-import { LocalKv } from "@quorate/mvcc";
+import { LocalKv, type WatchSink } from "@quorate/mvcc";
 import { type ContractTest, type KvHarness, kvContract } from "@quorate/mvcc/contract";
 import test from "ava";
 import { AesGcmTransformer } from "../src/aes-gcm-transformer.ts";
@@ -38,3 +38,23 @@ const titled =
 
 kvContract({ test: titled("keys at hand"), factory: () => harness(cipher) });
 kvContract({ test: titled("keys asked for"), factory: () => harness(slowCipher) });
+
+test("a response waits for the end of a watch that is still decrypting", async (t) => {
+  const inner = await LocalKv.open({ clock: new SystemClock() });
+  t.teardown(() => inner.close());
+  let source!: WatchSink;
+  inner.watch = (_request, sink) => {
+    source = sink;
+    return { cancel() {}, requestProgress() {}, isBehind: () => false };
+  };
+  const kv = new EncryptedKv(inner, { find: () => secrets }, { find: () => slowCipher }, silent);
+  const key = Buffer.from("a");
+  await kv.put({ key, value: key });
+  const [stored] = (await inner.range({ key })).kvs;
+  const seen: string[] = [];
+  kv.watch({ key }, { batch: () => seen.push("batch"), closed: () => seen.push("closed") });
+  source.batch({ revision: 2, changes: [{ type: "put", kv: stored! }] });
+  source.closed(new Error("a snapshot has replaced the state"));
+  await kv.barrier();
+  t.deepEqual(seen, ["batch", "closed"]);
+});
