@@ -164,8 +164,8 @@ class KvObjectStores implements ObjectStores {
     return this.#ofRoles.freshness.ageMs();
   }
 
-  async latest(): Promise<void> {
-    await this.#main.freshness.latest();
+  async latest(resource?: ResourceTable): Promise<void> {
+    await (resource ? this.#backendOf(resource.keyPrefix) : this.#main).freshness.latest();
   }
 
   async alignCaches(): Promise<void> {

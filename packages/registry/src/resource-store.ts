@@ -252,8 +252,11 @@ export interface ObjectStores {
   findRevisionAt(wallMs: number, resource: ResourceTable): number | undefined;
   /** How stale the caches of RBAC may be, in milliseconds: 0 while the store responds. */
   ageMs(): number;
-  /** Resolves once the caches of the main Kv, which holds CRDs, have every write acknowledged so far. */
-  latest(): Promise<void>;
+  /**
+   * Resolves once the caches of a resource's Kv have every write acknowledged so far. The default is the main
+   * Kv, which holds CRDs.
+   */
+  latest(resource?: ResourceTable): Promise<void>;
   /**
    * Resolves once no cache lacks a write that was acknowledged before one that another cache has. With one Kv
    * that is always so; with overrides it takes a round trip to each.

@@ -22,14 +22,15 @@ const SEGMENT_EVENTS = 128;
 export class EventRing {
   #events: (CacheEvent | undefined)[] = [];
   #head = 0;
-  #firstSequence = 0;
+  #firstSequence: number;
   #bytes = 0;
   /** By the sequence number at which their segment starts. */
   readonly #indexes = new Map<number, EventIndex>();
   /** Every change after this revision is in the ring. */
   #completeSince: number;
 
-  constructor(completeSince: number) {
+  constructor(completeSince: number, firstSequence = 0) {
+    this.#firstSequence = firstSequence;
     this.#completeSince = completeSince;
   }
 

@@ -123,7 +123,8 @@ export class ResourceCache {
   install({ tree, bytes }: CacheState, revision: number): void {
     this.#tree = tree;
     this.#indexes = new ObjectIndexes(tree);
-    this.#ring = new EventRing(revision);
+    // Safety: a pending wake-up has a sequence number of the former ring, which must skip nothing here.
+    this.#ring = new EventRing(revision, this.#ring.end);
     this.#history = new HistoryCache();
     this.#snapshots.clear();
     this.#changedAt = revision;

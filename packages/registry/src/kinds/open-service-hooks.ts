@@ -30,8 +30,8 @@ export interface ServiceRangeOptions {
   readonly endpoints: () => ResourceStore;
   readonly serviceCidrs?: readonly string[] | undefined;
   readonly nodePorts?: { readonly first: number; readonly last: number } | undefined;
-  /** Resolves once the caches have loaded. */
-  readonly loaded: () => Promise<void>;
+  /** Resolves once the caches have every acknowledged write. */
+  readonly caughtUp: () => Promise<unknown>;
 }
 
 /** Keys that are not API objects: the allocated node ports. */
@@ -67,7 +67,7 @@ export function openServiceHooks(options: ServiceRangeOptions): KindHooks {
   const range = new PortRange(nodePorts.first, nodePorts.last);
   const readBitmap = () => readPortBitmap(options.kv, options.schema, options.root + PORT_BITMAP_KEY);
   const allocator = new ServicePorts({ ports, services, range, random, clock, readBitmap });
-  const hooks = serviceHooks(addresses, allocator, options.loaded);
+  const hooks = serviceHooks(addresses, allocator, options.caughtUp);
   if (options.gates.hasChange("EndpointsOutliveService")) return hooks;
   return { ...hooks, afterRemoval: deleteEndpoints(options.endpoints) };
 }

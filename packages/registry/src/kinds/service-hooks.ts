@@ -5,16 +5,16 @@ import type { KindHooks } from "../verbs/write-environment.ts";
 import type { ServiceAddresses } from "./service-addresses.ts";
 import type { ServicePorts } from "./service-ports.ts";
 
-/** The hooks of a server's Services; `loaded` resolves once the caches that they read have loaded. */
+/** The hooks of a server's Services; `caughtUp` resolves once their caches have all acknowledged writes. */
 export function serviceHooks(
   addresses: ServiceAddresses,
   ports: ServicePorts,
-  loaded: () => Promise<unknown>,
+  caughtUp: () => Promise<unknown>,
 ): KindHooks {
   return {
     async companions(given, stored, context) {
       if (context.subresource !== "" && given) return [];
-      await loaded();
+      await caughtUp();
       const [next, current] = [given as Service | undefined, stored as Service | undefined];
       const bitmap = await ports.bitmapFor(next, current);
       return [

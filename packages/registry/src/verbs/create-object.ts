@@ -99,7 +99,7 @@ async function prepareNew(
 }
 
 async function writeNew(
-  { resource, writer, cached, dryObject, encode }: WriteEnvironment,
+  { resource, writer, dryObject, encode }: WriteEnvironment,
   object: KubernetesObject,
   companions: readonly CompanionWrite[],
   context: WriteContext,
@@ -117,7 +117,7 @@ async function writeNew(
       writer.create(key, bytes, companions),
     );
   }
-  const current = cached(key);
+  const current = await writer.readStored(key);
   return current ? { written: false, current } : { written: true, object: dryObject(key, object) };
 }
 
