@@ -22,6 +22,7 @@ import type { ServiceRoute } from "@quorate/webhook";
 import type { Admission, AdmissionPlugin } from "./admission.ts";
 import { AdmissionChain } from "./admission-chain.ts";
 import type { AdmissionSettings } from "./admission-settings.ts";
+import { LiveLookups } from "./live-lookups.ts";
 import type { ManifestSources } from "./manifests/static-manifests.ts";
 import { chosenPlugins, type PluginName } from "./plugin-names.ts";
 import { AlwaysDeny, Idle } from "./plugins/always.ts";
@@ -149,10 +150,10 @@ function pluginFactories(
   return {
     AlwaysAdmit: () => new Idle("AlwaysAdmit"),
     NamespaceAutoProvision: () => schema && new NamespaceAutoProvision(stores, schema, clock),
-    NamespaceLifecycle: () => new NamespaceLifecycle(objects),
+    NamespaceLifecycle: () => new NamespaceLifecycle(stores, clock),
     NamespaceExists: () => new NamespaceExists(objects),
     LimitPodHardAntiAffinityTopology: () => new LimitPodHardAntiAffinityTopology(),
-    LimitRanger: () => new LimitRanger(objects, gates),
+    LimitRanger: () => new LimitRanger(objects, new LiveLookups(stores, "limitranges", clock), gates),
     ServiceAccount: () => new ServiceAccount(objects, clock, random, gates),
     NodeRestriction: () => new NodeRestriction(objects, authorizer, gates),
     TaintNodesByCondition: () => new TaintNodesByCondition(),

@@ -1,4 +1,4 @@
-import { ObjectLookup } from "@quorate/registry";
+import { SystemClock } from "@quorate/base";
 import { AdmissionChain } from "../src/admission-chain.ts";
 import { NamespaceLifecycle } from "../src/plugins/namespaces/namespace-lifecycle.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
@@ -54,7 +54,7 @@ for (const phase of ["mutate", "validate"] as const) {
         await stores.latest();
       };
       const webhook = { name: "webhook", concerns: () => true, [phase]: call };
-      const chain = new AdmissionChain([new NamespaceLifecycle(new ObjectLookup(stores)), webhook]);
+      const chain = new AdmissionChain([new NamespaceLifecycle(stores, new SystemClock()), webhook]);
       t.is((await rejectionOf(t, async () => chain[phase](request(configMap)))).code, 404);
     }),
   );

@@ -48,6 +48,8 @@ export interface AdmissionFixture {
 
 export interface FixtureOptions extends AdmissionSettings {
   readonly authorizer?: Authorizer;
+  /** Changes the store before the caches watch it. */
+  readonly prepareKv?: (kv: LocalKv) => void;
   readonly podSecurity?: PodSecurityConfiguration;
   readonly manifests?: ManifestSources;
 }
@@ -57,6 +59,7 @@ export async function openFixture(options: FixtureOptions = {}): Promise<Admissi
   const random = seededRandom(1);
   const schema = builtinSchema();
   const kv = await LocalKv.open({ clock });
+  options.prepareKv?.(kv);
   const stores = openObjectStores({ kv, schema, clock, random });
   await stores.ready();
   const { authorizer = allowing("*"), ...plugins } = options;

@@ -17,6 +17,7 @@ import {
 import type { ObjectLookup } from "@quorate/registry";
 import type { PodSpec } from "@quorate/schema/api/core/v1";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import type { LiveLookups } from "../../live-lookups.ts";
 import { deny } from "../../rejection.ts";
 import { brokenLimits, brokenRequests } from "./limit-constraints.ts";
 
@@ -31,11 +32,13 @@ const HALVES: readonly (readonly [Half, string, string])[] = [
 export class LimitRanger implements AdmissionPlugin {
   readonly name = "LimitRanger";
   readonly #objects: ObjectLookup;
+  readonly #lookups: LiveLookups;
   readonly #isRevised: boolean;
 
-  constructor(objects: ObjectLookup, gates: FeatureGates) {
+  constructor(objects: ObjectLookup, lookups: LiveLookups, gates: FeatureGates) {
     this.#isRevised = gates.hasChange("LimitRangerRevised");
     this.#objects = objects;
+    this.#lookups = lookups;
   }
 
   /** Containers of a pod can't be changed later, but resized. */
@@ -71,7 +74,9 @@ export class LimitRanger implements AdmissionPlugin {
   async #rangesOf({ namespace, oldObject }: AdmissionRequest): Promise<KubernetesObject[]> {
     // Objects that are being deleted are not checked.
     if (oldObject?.metadata.deletionTimestamp !== undefined) return [];
-    return this.#objects.list("", "limitranges", namespace);
+    const ranges = await this.#objects.list("", "limitranges", namespace);
+    const refreshed = ranges.length > 0 ? undefined : this.#lookups.refresh(namespace);
+    return refreshed?.then(() => this.#objects.list("", "limitranges", namespace)) ?? ranges;
   }
 }
 

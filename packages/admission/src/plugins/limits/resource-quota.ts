@@ -20,6 +20,7 @@ import {
 import type { ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { LiveLookups } from "../../live-lookups.ts";
 import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { addExtendedResources } from "./extended-resource-usage.ts";
@@ -48,13 +49,14 @@ export class ResourceQuota implements AdmissionPlugin {
   readonly name = "ResourceQuota";
   readonly #charges: QuotaCharges;
   readonly #objects: ObjectLookup;
+  readonly #lookups: LiveLookups;
   readonly #limits: readonly LimitedResource[];
   /** UIDs of new Services: one whose cluster IP allocation conflicts is retried, and is admitted again. */
   readonly #chargedServices = new BoundedCache<string, true>(CHARGED_SERVICES_MAX);
 
-  /** `limits`: resources that may be used only if a quota covers them. */
   readonly #gates: FeatureGates;
 
+  /** `limits`: resources that may be used only if a quota covers them. */
   constructor(
     stores: ObjectStores,
     clock: Clock,
@@ -65,6 +67,7 @@ export class ResourceQuota implements AdmissionPlugin {
     this.#limits = limits;
     this.#charges = new QuotaCharges(stores, clock);
     this.#objects = new ObjectLookup(stores);
+    this.#lookups = new LiveLookups(stores, "resourcequotas", clock);
   }
 
   concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
@@ -76,6 +79,8 @@ export class ResourceQuota implements AdmissionPlugin {
 
   validate(request: AdmissionRequest): void | Promise<void> {
     const quotas = this.#objects.cached("", "resourcequotas")?.countIn(request.namespace);
+    const refreshed = quotas ? undefined : this.#lookups.refresh(request.namespace);
+    if (refreshed) return refreshed.then(() => this.#requireRoom(request));
     if (quotas !== 0 || this.#limits.length > 0) return this.#requireRoom(request);
   }
 

@@ -3,26 +3,32 @@
  * namespaces can't be deleted. Updates and deletions are always let through, so that a terminating namespace
  * can be emptied.
  */
+import type { Clock } from "@quorate/base";
 import { forbiddenAccess, notFound, stringIn } from "@quorate/object";
-import { type ObjectLookup, perRevision } from "@quorate/registry";
+import { ObjectLookup, type ObjectStores, perRevision } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { LiveLookups } from "../../live-lookups.ts";
 import { deny } from "../../rejection.ts";
 
 const IMMORTAL: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
 /** Access reviews work in any namespace, so that they don't reveal whether it exists. */
 const REVIEWS: ReadonlySet<string> = new Set(["localsubjectaccessreviews"]);
+/** Safety: half of the time after which a deleted namespace is emptied; the rest is for the write. */
+const LAG_MS_MAX = 500;
 
 /** Checks creations in namespaces and deletions of namespaces. */
 export class NamespaceLifecycle implements AdmissionPlugin {
   readonly name = "NamespaceLifecycle";
   readonly #objects: ObjectLookup;
+  readonly #lookups: LiveLookups;
   readonly #isTerminating = perRevision(
     (namespace) => stringIn(namespace.decode().status, "phase") === "Terminating",
   );
 
-  constructor(objects: ObjectLookup) {
-    this.#objects = objects;
+  constructor(stores: ObjectStores, clock: Clock) {
+    this.#objects = new ObjectLookup(stores);
+    this.#lookups = new LiveLookups(stores, "namespaces", clock, LAG_MS_MAX);
   }
 
   concerns({ operation, resource }: AdmissionTarget): boolean {
@@ -33,6 +39,8 @@ export class NamespaceLifecycle implements AdmissionPlugin {
   mutate(request: AdmissionRequest): void | Promise<void> {
     if (request.operation !== "DELETE") {
       if (request.namespace === "") return;
+      const refreshed = this.#lookups.refresh();
+      if (refreshed) return refreshed.then(() => this.#requireLiving(request));
       const known = this.#objects.cached("", "namespaces")?.find("", request.namespace);
       return known !== undefined && !this.#isTerminating(known) ? undefined : this.#requireLiving(request);
     }
