@@ -25,6 +25,8 @@ export function statusOfKvError(error: unknown): unknown {
   switch (error.code) {
     case "NO_LEADER":
       return unavailable("the store has no leader: a majority of its members is not reachable");
+    case "FUTURE_REVISION":
+      return unavailable("the store's member that responded has not caught up with the others yet");
     case "UNAVAILABLE":
       return serviceUnavailable(`the store is not reachable: ${messageOf(error)}`);
     case "STOPPED":

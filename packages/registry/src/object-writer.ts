@@ -1,7 +1,9 @@
 /**
  * Conditional writes of one object: create where absent, replace and remove where unchanged. One txn each,
- * guarded by the key's mod revision, so that an attempt with an unknown outcome can be retried and
- * distinguished from another client's write.
+ * guarded by the key's mod revision.
+ *
+ * Safety: a txn with an unknown outcome is never repeated. The key's state does not tell whether it was
+ * applied: the object may have been deleted or re-created since, or another client wrote the same bytes.
  */
 import { type Clock, hasCode } from "@quorate/base";
 import type { CommitTimes, Compare, KeyValue, Kv, RequestOp, TxnRequest, TxnResponse } from "@quorate/mvcc";
@@ -35,16 +37,6 @@ export interface CompanionWrite {
   readonly revision?: number;
   /** For a key that many objects share (one in a txn at most): the same change to its newest revision. */
   readonly rebase?: () => Promise<CompanionWrite>;
-}
-
-/** Bound: attempts of a write that a leader change interrupted. */
-const TRIES_MAX = 3;
-
-interface Tried {
-  readonly response: TxnResponse;
-  /** An earlier attempt may have been applied. */
-  readonly isRepeated: boolean;
-  readonly lastError: unknown;
 }
 
 /** Receives the latency of each txn with the store, failed ones too. */
@@ -110,8 +102,7 @@ export class ObjectWriter {
   ): Promise<WriteOutcome> {
     this.#requireWritable?.();
     const stored = this.#compact(value);
-    const tried = await this.#put(key, stored, revision, companions);
-    const { response, isRepeated } = tried;
+    const response = await this.#put(key, stored, revision, companions);
     if (response.succeeded) {
       return {
         written: true,
@@ -120,15 +111,7 @@ export class ObjectWriter {
       };
     }
     const kv = rangedKv(response);
-    if (!isRepeated || !kv) return { written: false, current: kv && this.#objectOf(key, kv) };
-    // An earlier attempt may have succeeded. The value holds a uid or the state it replaces, so these bytes
-    // are ours.
-    if (stored.equals(kv.value)) return this.#written(key, kv.modRevision, stored);
-    if (revision !== 0) throw statusOfKvError(tried.lastError);
-    // The uid is spelled alike in JSON and protobuf.
-    const uid = this.unstoredObject(key, 0, stored).metadataValue("uid");
-    if (uid && Buffer.from(kv.value).includes(uid)) return this.#written(key, kv.createRevision, stored);
-    return { written: false, current: this.#objectOf(key, kv) };
+    return { written: false, current: kv && this.#objectOf(key, kv) };
   }
 
   /** Deletes where the key still has `revision`. */
@@ -140,13 +123,11 @@ export class ObjectWriter {
     this.#requireWritable?.();
     const bytes = this.#bytesOf(key);
     const write: RequestOp = { op: "delete-range", request: { key: bytes } };
-    const { response, isRepeated } = await this.#commit(bytes, revision, write, companions).catch((error) => {
+    const response = await this.#commit(bytes, revision, write, companions).catch((error) => {
       throw statusOfKvError(error);
     });
+    if (response.succeeded) return { removed: true, revision: response.header.revision, took: response.took };
     const kv = rangedKv(response);
-    // The key is gone after an attempt with an unknown outcome: that attempt deleted it.
-    const isDone = response.succeeded || (isRepeated && !kv);
-    if (isDone) return { removed: true, revision: response.header.revision, took: response.took };
     return { removed: false, current: kv && this.#objectOf(key, kv) };
   }
 
@@ -163,7 +144,7 @@ export class ObjectWriter {
     stored: Buffer,
     revision: number,
     companions: readonly CompanionWrite[],
-  ): Promise<Tried> {
+  ): Promise<TxnResponse> {
     const bytes = this.#bytesOf(key);
     for (let isAgain = false; ; isAgain = true) {
       const lease = this.#leases
@@ -186,19 +167,22 @@ export class ObjectWriter {
    * Txns that write a shared key take turns, and are repeated for as long as other servers change that key:
    * such a conflict is not the object's, and must not use up its retries or run admission again.
    */
-  #commit(key: Buffer, revision: number, write: RequestOp, all: readonly CompanionWrite[]): Promise<Tried> {
+  #commit(
+    key: Buffer,
+    revision: number,
+    write: RequestOp,
+    all: readonly CompanionWrite[],
+  ): Promise<TxnResponse> {
     const operation = write.op !== "put" ? "delete" : revision === 0 ? "create" : "update";
     const rebase = all.find((companion) => companion.rebase)?.rebase;
-    if (!rebase) return this.#try(guarded(key, revision, write, all), operation);
+    if (!rebase) return this.#send(guarded(key, revision, write, all), operation);
     const own = all.filter((companion) => !companion.rebase);
     const turn = this.#sharedTurn.then(async () => {
       for (let shared = await rebase(); ; ) {
-        const tried = await this.#try(guarded(key, revision, write, [...own, shared]), operation);
-        const { response, isRepeated } = tried;
-        if (response.succeeded || isRepeated) return tried;
-        if ((rangedKv(response)?.modRevision ?? 0) !== revision) return tried;
+        const response = await this.#send(guarded(key, revision, write, [...own, shared]), operation);
+        if (response.succeeded || (rangedKv(response)?.modRevision ?? 0) !== revision) return response;
         const newer = await rebase();
-        if (newer.revision === shared.revision) return tried;
+        if (newer.revision === shared.revision) return response;
         shared = newer;
       }
     });
@@ -206,11 +190,7 @@ export class ObjectWriter {
     return turn;
   }
 
-  #written(key: string, revision: number, stored: Buffer): WriteOutcome & { readonly written: true } {
-    return { written: true, object: this.objectAt(key, revision, stored) };
-  }
-
-  /** What was just written, as the cache has it: the cache is never behind a response from the store. */
+  /** What was just written, shared with the cache unless that is still catching up. */
   objectAt(key: string, revision: number, stored: Buffer): CachedObject {
     return this.#cache.known(key, revision, stored);
   }
@@ -224,18 +204,12 @@ export class ObjectWriter {
     return this.#cache.known(key, kv.modRevision, kv.value);
   }
 
-  async #try(request: TxnRequest, operation: Parameters<WriteObserver>[0]): Promise<Tried> {
-    let lastError: unknown;
-    for (let tries = 1; ; tries++) {
-      const sentAt = this.#clock.now();
-      try {
-        return { response: await this.#kv.txn(request), isRepeated: tries > 1, lastError };
-      } catch (error) {
-        if (tries >= TRIES_MAX || !hasCode(error, "LEADER_CHANGED")) throw error;
-        lastError = error;
-      } finally {
-        this.#observe?.(operation, (this.#clock.now() - sentAt) / 1000);
-      }
+  async #send(request: TxnRequest, operation: Parameters<WriteObserver>[0]): Promise<TxnResponse> {
+    const sentAt = this.#clock.now();
+    try {
+      return await this.#kv.txn(request);
+    } finally {
+      this.#observe?.(operation, (this.#clock.now() - sentAt) / 1000);
     }
   }
 

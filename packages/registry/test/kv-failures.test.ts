@@ -18,6 +18,8 @@ const STATUSES: readonly (readonly [KvErrorCode, number, string])[] = [
   ["UNAVAILABLE", 503, "ServiceUnavailable"],
   ["STOPPED", 503, "ServiceUnavailable"],
   ["TIMEOUT", 504, "Timeout"],
+  ["LEADER_CHANGED", 504, "Timeout"],
+  ["FUTURE_REVISION", 503, "ServiceUnavailable"],
   ["TOO_MANY_REQUESTS", 429, "TooManyRequests"],
   ["REQUEST_TOO_LARGE", 413, "RequestEntityTooLarge"],
   ["NO_SPACE", 507, "InternalError"],
@@ -33,49 +35,33 @@ for (const [code, status, reason] of STATUSES) {
   });
 }
 
-test("a write whose leader went is tried again, and counts once where it was done already", async (t) => {
+test("a delete with an unknown outcome is not repeated on the object's successor", async (t) => {
   const { configMaps, faulty } = await openFaulty(t);
-  faulty.nextTxnFailure = { code: "LEADER_CHANGED", isDone: true };
-  const made = await configMaps.create(configMap("a"), context("ns"));
-  t.is(made.revision, 2);
-  t.is(faulty.txns, 2);
-  faulty.nextTxnFailure = { code: "LEADER_CHANGED", isDone: false };
-  t.is((await configMaps.create(configMap("b"), context("ns"))).revision, 3);
-  faulty.nextTxnFailure = { code: "LEADER_CHANGED", isDone: true };
-  const { object } = await configMaps.update("ns", "a", () => configMap("a", { k: "v" }), context("ns"));
-  t.is(object.revision, 4);
-  faulty.nextTxnFailure = { code: "LEADER_CHANGED", isDone: true };
-  t.true((await configMaps.delete("ns", "a", {}, context("ns"))).deleted);
+  await configMaps.create(configMap("a"), context("ns"));
+  const meanwhile = async () => void (await configMaps.create(configMap("a", { k: "new" }), context("ns")));
+  faulty.nextTxnFailure = { code: "LEADER_CHANGED", isDone: true, meanwhile };
+  t.is((await refusal(t, configMaps.delete("ns", "a", {}, context("ns")))).code, 504);
+  t.deepEqual((await configMaps.get("ns", "a")).decode().data, { k: "new" });
+});
+
+test("a create with an unknown outcome does not undo a later delete", async (t) => {
+  const { configMaps, faulty } = await openFaulty(t);
+  const meanwhile = async () => void (await configMaps.delete("ns", "a", {}, context("ns")));
+  faulty.nextTxnFailure = { code: "LEADER_CHANGED", isDone: true, meanwhile };
+  t.is((await refusal(t, configMaps.create(configMap("a"), context("ns")))).code, 504);
   t.is((await refusal(t, configMaps.get("ns", "a"))).code, 404);
 });
 
-test("a create that was done, and changed since, still is this create", async (t) => {
-  const { configMaps, faulty } = await openFaulty(t);
-  faulty.nextTxnFailure = {
-    code: "LEADER_CHANGED",
-    isDone: true,
-    meanwhile: async () => {
-      await configMaps.update("ns", "a", () => configMap("a", { k: "v" }), context("ns"));
-    },
-  };
-  const made = await configMaps.create(configMap("a"), context("ns"));
-  t.is(made.revision, 2);
-  t.deepEqual((await configMaps.get("ns", "a")).decode().data, { k: "v" });
-});
-
-test("an update whose fate can't be told from what is there is a 504, never done twice", async (t) => {
+test("an update with an unknown outcome does not claim another client's equal write", async (t) => {
   const { configMaps, faulty } = await openFaulty(t);
   await configMaps.create(configMap("a"), context("ns"));
+  const update = () => configMaps.update("ns", "a", () => configMap("a", { count: "1" }), context("ns"));
   faulty.nextTxnFailure = {
     code: "LEADER_CHANGED",
-    isDone: true,
-    meanwhile: async () => {
-      await configMaps.update("ns", "a", () => configMap("a", { k: "other" }), context("ns"));
-    },
+    isDone: false,
+    meanwhile: async () => void (await update()),
   };
-  const update = configMaps.update("ns", "a", () => configMap("a", { k: "mine" }), context("ns"));
-  t.like(await refusal(t, update), { code: 504, reason: "Timeout" });
-  t.deepEqual((await configMaps.get("ns", "a")).decode().data, { k: "other" });
+  t.is((await refusal(t, update())).code, 504);
 });
 
 test("in a full store a deletion makes room for its own mark", async (t) => {
