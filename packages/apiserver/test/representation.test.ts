@@ -160,6 +160,25 @@ test("an object is served in every version of its kind", async (t) => {
   t.is(patched.json.spec.targetCPUUtilizationPercentage, 70);
 });
 
+test("metadata alone is the same in every version, since watchers of all versions share its bytes", async (t) => {
+  const { admin } = t.context;
+  const scaleTargetRef = { kind: "Deployment", name: "d", apiVersion: "apps/v1" };
+  const spec = { maxReplicas: 3, scaleTargetRef, behavior: { scaleUp: { stabilizationWindowSeconds: 1 } } };
+  const v2 = {
+    kind: "HorizontalPodAutoscaler",
+    apiVersion: "autoscaling/v2",
+    metadata: { name: "with-behavior" },
+    spec,
+  };
+  await admin.post(`/apis/autoscaling/v2/${AUTOSCALERS}`, v2);
+  t.truthy((await admin.get(`/apis/autoscaling/v1/${AUTOSCALERS}/with-behavior`)).json.metadata.annotations);
+  for (const type of ["application/json", "application/vnd.kubernetes.protobuf"]) {
+    const accept = `${type};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`;
+    const { status, text } = await admin.get(`/apis/autoscaling/v1/${AUTOSCALERS}/with-behavior`, { accept });
+    t.deepEqual([status, text.includes("autoscaling.alpha.kubernetes.io")], [200, false], type);
+  }
+});
+
 test("pretty JSON is indented, for whoever asks for it and for curl", async (t) => {
   const { admin } = t.context;
   await admin.post(CONFIG_MAPS, configMap("pretty"));

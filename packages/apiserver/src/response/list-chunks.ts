@@ -120,11 +120,7 @@ function writeItem(out: ChunkWriter, before: string, codec: ResourceCodec, item:
 }
 
 /** PartialObjectMetadataList: the metadata is cut from the bytes of each object. */
-export function* partialListChunks(
-  codec: ResourceCodec,
-  result: ListResult,
-  metaVersion: string,
-): Generator<Buffer> {
+export function* partialListChunks(result: ListResult, metaVersion: string): Generator<Buffer> {
   const apiVersion = `meta.k8s.io/${metaVersion}`;
   if (result.items.length === 0) {
     // Compat: kube-apiserver omits the list here, where full lists have an empty one.
@@ -138,7 +134,7 @@ export function* partialListChunks(
   const between = Buffer.from(`},${partialHead(metaVersion)}`);
   for (const item of result.items) {
     out.write(before);
-    out.write(codec.peekMetadataJson(item));
+    out.write(item.peekMetadataJson());
     before = between;
     if (out.hasFull) yield* out.take();
   }

@@ -134,7 +134,7 @@ export class Representation {
     if (encoding === "protobuf") {
       return wrapProtobuf({ ...PARTIAL, version: media.metaVersion }, codec.partialMessage(stored));
     }
-    return partialJson(codec.peekMetadataJson(stored), media.metaVersion);
+    return partialJson(stored.peekMetadataJson(), media.metaVersion);
   }
 
   tableOptions(exchange: Exchange, media: MediaType): TableOptions {
@@ -241,7 +241,7 @@ export class Representation {
       return joined(tableChunks(codec, result.items, metadata, options));
     }
     if (media.form === "PartialObjectMetadataList")
-      return joined(partialListChunks(codec, result, media.metaVersion));
+      return joined(partialListChunks(result, media.metaVersion));
     const inRuns = () => jsonInRuns(codec, jsonListHead(codec, result), result.items);
     return {
       chunks: convertedListChunks(codec, result),

@@ -103,25 +103,23 @@ export class ResourceCodec {
     return (this.#isStorage && stored.message) || stored.encoded(this.#messageForm, this.#encodeMessage);
   }
 
-  /** The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. */
+  /**
+   * The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. Compat: it is the
+   * same in all versions, without the annotations that a conversion adds.
+   */
   partialMessage(stored: StoredObject): Buffer {
-    const message = (this.#isStorage && stored.message) || stored.findEncoded(this.#messageForm);
+    const message = stored.message ?? (this.#isStorage && stored.findEncoded(this.#messageForm));
     if (message) return message.subarray(0, endOfMetadata(message));
     return stored.encoded(this.#partialForm, this.#encodePartial);
   }
 
   /** `message` or `partialMessage` for a list or watch, without a new buffer for a delta. */
   listedMessage(stored: StoredObject, isPartial: boolean): ByteSource {
-    const source = this.#isStorage && stored.messageSource;
+    const source = (this.#isStorage || isPartial) && stored.messageSource;
     if (!source) return isPartial ? this.partialMessage(stored) : this.message(stored);
     if (!isPartial) return source;
     if (!Buffer.isBuffer(source)) source.subarray(0, fieldHead.length).copy(fieldHead, 0);
     return source.subarray(0, endOfMetadata(Buffer.isBuffer(source) ? source : fieldHead));
-  }
-
-  /** The value of `metadata` in the version of the resource. As with `peekJson`. */
-  peekMetadataJson(stored: StoredObject): Buffer {
-    return this.#isStorage ? stored.peekMetadataJson() : Buffer.from(goJson(this.decode(stored).metadata));
   }
 
   /** As `decode`, without the managed fields: up to half of an object, and in no built-in column. */
@@ -140,7 +138,7 @@ export class ResourceCodec {
     );
 
   readonly #encodePartial = (stored: StoredObject): Buffer => {
-    const metadata = parseJson(this.peekMetadataJson(stored).toString("utf8")) as JsonObject;
+    const metadata = parseJson(stored.peekMetadataJson().toString("utf8")) as JsonObject;
     return encodeMessage(this.#schema.typeOf(PARTIAL), { metadata }, this.#resolve);
   };
 

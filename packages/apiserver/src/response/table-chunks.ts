@@ -67,7 +67,7 @@ export function* tableChunks(
     else {
       const isWhole = options.include === "Object";
       out.writeText(isWhole ? row : row + partial);
-      out.write(isWhole ? codec.peekJson(item) : codec.peekMetadataJson(item));
+      out.write(isWhole ? codec.peekJson(item) : item.peekMetadataJson());
       out.writeText(isWhole ? "}" : "}}");
     }
     if (out.hasFull) yield* out.take();

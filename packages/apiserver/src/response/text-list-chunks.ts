@@ -50,7 +50,7 @@ export function textListOf(
   const fields = { kind: form, apiVersion: `meta.k8s.io/${metaVersion}`, metadata };
   if (form !== "Table") {
     const entryOf = (one: StoredObject) =>
-      parseJson(partialJson(codec.peekMetadataJson(one), metaVersion).toString("utf8")) as JsonObject;
+      parseJson(partialJson(one.peekMetadataJson(), metaVersion).toString("utf8")) as JsonObject;
     return { fields, entriesName: "items", objects, entryOf };
   }
   const { columns, printList } = codec.kind.printer;

@@ -64,7 +64,7 @@ function jsonFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, key:
   const whole: Encode = (type, object) =>
     jsonFrame(
       type,
-      form === "" ? codec.peekJson(object) : partialJson(codec.peekMetadataJson(object), metaVersion),
+      form === "" ? codec.peekJson(object) : partialJson(object.peekMetadataJson(), metaVersion),
     );
   return (event, parts) => {
     const { type, object } = event;
