@@ -1,15 +1,16 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ManualClock } from "@quorate/base";
 import test from "ava";
-import { WakeList } from "../src/cache/wake-list.ts";
+import { type EventPosition, WakeList } from "../src/cache/wake-list.ts";
 
 const changeOf = (key: string) => ({ key, object: undefined, previous: undefined });
+const at = (sequence: number) => ({ sequence, revision: sequence + 2 });
 
 /** Waits again as soon as it is woken; each time takes `costMs`. */
 function watcher(list: WakeList, clock: ManualClock, costMs: number) {
   const woken: number[] = [];
   const waiter = {
-    wake: (sequence: number) => {
+    wake: ({ sequence }: EventPosition) => {
       woken.push(sequence);
       clock.advance(costMs);
       list.add(waiter, {});
@@ -23,8 +24,8 @@ test("events of one turn wake a watcher once, for the first of them", async (t) 
   const clock = new ManualClock();
   const list = new WakeList(clock);
   const woken = watcher(list, clock, 0);
-  list.wake(changeOf("ns/a"), 7);
-  list.wake(changeOf("ns/b"), 8);
+  list.wake(changeOf("ns/a"), at(7));
+  list.wake(changeOf("ns/b"), at(8));
   t.deepEqual(woken, [], "not in the middle of the change");
   await nextTurn();
   t.deepEqual(woken, [7]);
@@ -35,7 +36,7 @@ test("watchers who cost little are woken every turn", async (t) => {
   const list = new WakeList(clock);
   const woken = watcher(list, clock, 0.1);
   for (const sequence of [1, 2, 3]) {
-    list.wake(changeOf("ns/a"), sequence);
+    list.wake(changeOf("ns/a"), at(sequence));
     await nextTurn();
   }
   t.deepEqual(woken, [1, 2, 3]);
@@ -45,10 +46,10 @@ test("watchers who cost much rest eight times as long, and what comes meanwhile 
   const clock = new ManualClock();
   const list = new WakeList(clock);
   const woken = watcher(list, clock, 1);
-  list.wake(changeOf("ns/a"), 1);
+  list.wake(changeOf("ns/a"), at(1));
   await nextTurn();
-  list.wake(changeOf("ns/a"), 2);
-  list.wake(changeOf("ns/a"), 3);
+  list.wake(changeOf("ns/a"), at(2));
+  list.wake(changeOf("ns/a"), at(3));
   await nextTurn();
   t.deepEqual(woken, [1], "their rest is not over");
   clock.advance(7);
@@ -61,9 +62,9 @@ test("however much watchers cost, they rest for 10 ms at most", async (t) => {
   const clock = new ManualClock();
   const list = new WakeList(clock);
   const woken = watcher(list, clock, 500);
-  list.wake(changeOf("ns/a"), 1);
+  list.wake(changeOf("ns/a"), at(1));
   await nextTurn();
-  list.wake(changeOf("ns/a"), 2);
+  list.wake(changeOf("ns/a"), at(2));
   clock.advance(10);
   t.deepEqual(woken, [1, 2]);
 });
@@ -76,13 +77,13 @@ test("who comes to wait while others are woken is woken in the next round", asyn
   list.add(
     {
       wake: () => {
-        list.add({ wake: (sequence) => late.push(sequence) }, {});
-        list.wake(changeOf("ns/b"), 2);
+        list.add({ wake: ({ sequence }) => late.push(sequence) }, {});
+        list.wake(changeOf("ns/b"), at(2));
       },
     },
     {},
   );
-  list.wake(changeOf("ns/a"), 1);
+  list.wake(changeOf("ns/a"), at(1));
   await nextTurn();
   t.deepEqual([woken, late], [[1], []]);
   await nextTurn();

@@ -207,6 +207,20 @@ test("a slow watcher that the ring has overtaken goes on from history, others ne
   t.is(fast.events.length, 300);
 });
 
+test("a quiet watcher gets a burst that overruns the ring, though its last revision is compacted", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  const data = { filler: "x".repeat(100_000) };
+  for (let i = 100; i < 220; i++) await configMaps.create(configMap(`c${i}`, data), context("ns"));
+  const watch = await configMaps.watch({ namespace: "", resourceVersion: "121", allowBookmarks: false });
+  const isWoken = new Promise<void>((resolve) => watch.onReady(resolve));
+  for (let i = 0; i < 3; i++) await kv.put({ key: Buffer.from("other"), value: Buffer.alloc(0) });
+  await kv.compact({ revision: 124 });
+  const key = Buffer.from("/registry/configmaps/");
+  await kv.deleteRange({ key, rangeEnd: Buffer.from("/registry/configmaps0") });
+  await isWoken;
+  t.is((await new WatchReader(watch).until(1))[0], "DELETED c100@125");
+});
+
 test("a slow watcher whose history is compacted counts as terminated", async (t) => {
   const { configMaps, clock, kv, stores } = await openStores(t);
   const slow = await follow(configMaps, { resourceVersion: "1" });

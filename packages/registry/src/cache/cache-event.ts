@@ -73,6 +73,8 @@ export class CacheEvent {
   readonly object: CachedObject | undefined;
   readonly previous: CachedObject | undefined;
   readonly atMs: number;
+  /** Fixed, although an object's size changes when another server's value is converted. */
+  readonly bytes: number;
   #added: TypedEvent | undefined;
   #modified: TypedEvent | undefined;
   #deleted: TypedEvent | undefined;
@@ -89,6 +91,7 @@ export class CacheEvent {
     this.object = object;
     this.previous = previous;
     this.atMs = atMs;
+    this.bytes = (object ?? previous)?.bytes ?? 0;
   }
 
   /**
@@ -114,9 +117,5 @@ export class CacheEvent {
     this.#modified = undefined;
     this.#deleted = undefined;
     this.previous?.dropEncodings();
-  }
-
-  get bytes(): number {
-    return (this.object ?? this.previous)?.bytes ?? 0;
   }
 }

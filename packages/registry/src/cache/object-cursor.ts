@@ -14,7 +14,7 @@ import type { EventRing } from "./event-ring.ts";
 import type { HistoryPiece } from "./history-piece.ts";
 import { plainObject } from "./plain-object.ts";
 import type { ResourceCache } from "./resource-cache.ts";
-import type { Scope, Waiter } from "./wake-list.ts";
+import type { EventPosition, Scope, Waiter } from "./wake-list.ts";
 
 /** What a cursor needs of its store. */
 export interface CursorOptions {
@@ -109,9 +109,13 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     else if (!this.#isReading) cache.waiting.add(this, scope);
   }
 
-  wake(sequence: number): void {
+  wake({ sequence, revision }: EventPosition): void {
     // No earlier event matched: the cursor was caught up when it began to wait.
-    if (this.#ring === this.#options.cache.ring) this.#sequence = Math.max(this.#sequence, sequence);
+    if (this.#ring === this.#options.cache.ring) {
+      this.#sequence = Math.max(this.#sequence, sequence);
+      // If the ring has dropped the event since, history is read from there: what precedes may be compacted.
+      if (sequence < this.#ring.first) this.#revision = Math.max(this.#revision, revision - 1);
+    }
     this.#call();
   }
 

@@ -182,7 +182,7 @@ export class ResourceCache {
     const sequence = this.#ring.end;
     this.#ring.push(event, this.#bytes);
     this.#indexes.apply(event);
-    this.waiting.wake(event, sequence);
+    this.waiting.wake(event, { sequence, revision: event.revision });
     this.#onChange?.(event.key);
   }
 

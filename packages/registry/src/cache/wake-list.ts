@@ -13,9 +13,15 @@ const WOKEN_MAX = 512;
 /** Bound: fields and labels that are read of every change. Watchers by others wait in their namespace. */
 const TERMS_MAX = 32;
 
-/** A waiting watcher. `wake` gets the sequence number of the first event that may concern it. */
+/** A waiting watcher. `wake` gets the first event that may concern it. */
 export interface Waiter {
-  wake(sequence: number): void;
+  wake(first: EventPosition): void;
+}
+
+/** An event's sequence number in the ring, and its revision. */
+export interface EventPosition {
+  readonly sequence: number;
+  readonly revision: number;
 }
 
 /** A watcher's scope: one object, a namespace, or everything; within these, perhaps one value of a term. */
@@ -41,8 +47,8 @@ export class WakeList {
   /** True from when a round is scheduled until it has ended. */
   #isUnderWay = false;
   #woken: Waiter[] = [];
-  /** The sequence number for each of `#woken`. */
-  #wokenAt: number[] = [];
+  /** The event for each of `#woken`. */
+  #wokenAt: EventPosition[] = [];
 
   constructor(clock: Clock) {
     this.#pace = new WakePace(clock);
@@ -72,57 +78,57 @@ export class WakeList {
   }
 
   /** Wakes the waiters whose scope contains the object before or after the change. */
-  wake(change: Pick<CacheEvent, "key" | "object" | "previous">, sequence: number): void {
+  wake(change: Pick<CacheEvent, "key" | "object" | "previous">, position: EventPosition): void {
     const { key, object, previous } = change;
     if (this.#all.size > 0) {
-      for (const waiter of this.#all) this.#schedule(waiter, sequence);
+      for (const waiter of this.#all) this.#schedule(waiter, position);
       this.#all.clear();
     }
     if (this.#byNamespace.size > 0) {
       const slash = key.indexOf("/");
-      this.#wakeSet(this.#byNamespace, slash < 0 ? "" : key.slice(0, slash), sequence);
+      this.#wakeSet(this.#byNamespace, slash < 0 ? "" : key.slice(0, slash), position);
     }
-    if (this.#byKey.size > 0) this.#wakeSet(this.#byKey, key, sequence);
+    if (this.#byKey.size > 0) this.#wakeSet(this.#byKey, key, position);
     if (this.#byTerm.size === 0) return;
     for (const [id, { read, byValue }] of this.#byTerm) {
-      if (object) this.#wakeValue(byValue, read(object), sequence);
-      if (previous) this.#wakeValue(byValue, read(previous), sequence);
+      if (object) this.#wakeValue(byValue, read(object), position);
+      if (previous) this.#wakeValue(byValue, read(previous), position);
       if (byValue.size === 0) this.#byTerm.delete(id);
     }
   }
 
-  #wakeValue(byValue: Map<string, Set<Waiter>>, value: IndexValue, sequence: number): void {
-    if (value === UNKNOWN) for (const each of byValue.keys()) this.#wakeSet(byValue, each, sequence);
-    else if (value !== ABSENT) this.#wakeSet(byValue, value, sequence);
+  #wakeValue(byValue: Map<string, Set<Waiter>>, value: IndexValue, position: EventPosition): void {
+    if (value === UNKNOWN) for (const each of byValue.keys()) this.#wakeSet(byValue, each, position);
+    else if (value !== ABSENT) this.#wakeSet(byValue, value, position);
   }
 
-  #wakeSet(map: Map<string, Set<Waiter>>, name: string, sequence: number): void {
+  #wakeSet(map: Map<string, Set<Waiter>>, name: string, position: EventPosition): void {
     const set = map.get(name);
     if (!set) return;
     map.delete(name);
-    for (const waiter of set) this.#schedule(waiter, sequence);
+    for (const waiter of set) this.#schedule(waiter, position);
   }
 
-  #schedule(waiter: Waiter, sequence: number): void {
+  #schedule(waiter: Waiter, position: EventPosition): void {
     this.#woken.push(waiter);
-    this.#wokenAt.push(sequence);
+    this.#wokenAt.push(position);
     if (this.#isUnderWay) return;
     this.#isUnderWay = true;
     this.#pace.schedule(this.#round);
   }
 
   readonly #round = (): void => {
-    const [woken, sequences] = [this.#woken, this.#wokenAt];
+    const [woken, positions] = [this.#woken, this.#wokenAt];
     this.#woken = [];
     this.#wokenAt = [];
-    this.#wakeSlice(woken, sequences, { at: 0, startedMs: this.#pace.now() });
+    this.#wakeSlice(woken, positions, { at: 0, startedMs: this.#pace.now() });
   };
 
-  #wakeSlice(woken: readonly Waiter[], sequences: readonly number[], from: Slice): void {
+  #wakeSlice(woken: readonly Waiter[], positions: readonly EventPosition[], from: Slice): void {
     const end = Math.min(from.at + WOKEN_MAX, woken.length);
-    for (let i = from.at; i < end; i++) woken[i]!.wake(sequences[i]!);
+    for (let i = from.at; i < end; i++) woken[i]!.wake(positions[i]!);
     if (end < woken.length) {
-      setImmediate(() => this.#wakeSlice(woken, sequences, { at: end, startedMs: from.startedMs }));
+      setImmediate(() => this.#wakeSlice(woken, positions, { at: end, startedMs: from.startedMs }));
       return;
     }
     this.#pace.ended(from.startedMs);
