@@ -10,7 +10,7 @@
 
 interface Volume {
   readonly claim: string;
-  readonly secrets: readonly string[];
+  readonly secrets: ReadonlySet<string>;
 }
 
 /** Something on a node: a pod, an attachment, ... */
@@ -71,10 +71,10 @@ export class NodeReferences {
     else count(node, targets, -1);
   }
 
-  /** A persistent volume that is bound to a claim, with the secrets to mount it. */
+  /** A persistent volume that is bound to a claim, with the secrets to mount it; it may name one twice. */
   setVolume(key: string, claim: string, secrets: readonly string[]): void {
     this.removeVolume(key);
-    this.#volumes.set(key, { claim, secrets });
+    this.#volumes.set(key, { claim, secrets: new Set(secrets) });
     for (const secret of secrets) {
       const volumes = this.#volumesBySecret.get(secret);
       if (volumes) volumes.add(key);
