@@ -9,7 +9,7 @@ import type { ObjectWatch, ResourceStore, WatchEvent } from "./resource-store.ts
 import type { StoredObject } from "./stored-object.ts";
 import { afterTimeSlice } from "./time-slice.ts";
 
-/** Called in the order of the changes, within one turn for a batch; they must not throw. */
+/** Called in the order of the changes, within one turn for a batch. One that throws causes a relist. */
 export interface InformerHandlers {
   /** An object was added or updated; `previous` is what was delivered of it last, if that is known. */
   readonly seen: (object: StoredObject, previous?: StoredObject) => void;
@@ -68,7 +68,7 @@ export class ObjectInformer {
   #lists = 0;
   /** The number of watches that failed in quick succession, and when the last one did. */
   #failures = 0;
-  #failedAtMs = 0;
+  #failedAtMs = Number.NEGATIVE_INFINITY;
   /** Handlers are being called: a handler that pulls must not deliver later events before its own. */
   #isPulling = false;
   #waiting: (() => void)[] = [];
@@ -197,6 +197,14 @@ export class ObjectInformer {
       this.#isPulling = true;
       try {
         if (!this.#deliver(events, watch, run)) return undefined;
+      } catch (error) {
+        // Safety: every member meets the same object, so an uncaught error would end them all.
+        const { resource } = this.#options.store.resource;
+        this.#options.log("error", `an informer of ${resource} failed on a change`, {
+          why: messageOf(error),
+        });
+        this.#restart(watch, run, messageOf(error));
+        return undefined;
       } finally {
         this.#isPulling = false;
       }
@@ -209,9 +217,7 @@ export class ObjectInformer {
   #deliver(events: readonly WatchEvent[], watch: ObjectWatch, run: number): boolean {
     for (const { type, object, previous } of events) {
       if (type === "ERROR") {
-        watch.close();
-        this.#watch = undefined;
-        this.#retry(run, object.json.toString("utf8"), object.valueAt("code") === 410);
+        this.#restart(watch, run, object.json.toString("utf8"), object.valueAt("code") === 410);
         return false;
       }
       if (type === "DELETED") this.#handlers.gone?.(object);
@@ -220,17 +226,26 @@ export class ObjectInformer {
     return true;
   }
 
+  #restart(watch: ObjectWatch, run: number, why: string, isExpired = false): void {
+    watch.close();
+    this.#watch = undefined;
+    this.#retry(run, why, isExpired);
+  }
+
   #retry(run: number, why: string, isExpired = false): void {
     if (this.#isOver(run)) return;
     this.#isCaughtUp = false;
     const { resource } = this.#options.store.resource;
     const nowMs = this.#options.clock.now();
     if (isExpired || nowMs - this.#failedAtMs > FAILURES_FORGOTTEN_MS) this.#failures = 0;
+    // A relist reads only the cache, and until then a revoked role still grants access.
+    const isAtOnce = isExpired && nowMs - this.#failedAtMs > RETRY_MS;
     this.#failedAtMs = nowMs;
     const level = ++this.#failures === LASTING_FAILURES ? "warn" : "debug";
     this.#options.log(level, `the watch of ${resource} failed and is restarted`, { why });
     if (this.#isSkipped) this.#release();
-    this.#timer = this.#options.clock.setTimer(Math.min(RETRY_MS * this.#failures, RETRY_MS_MAX), () => {
+    const delayMs = isAtOnce ? 0 : Math.min(RETRY_MS * this.#failures, RETRY_MS_MAX);
+    this.#timer = this.#options.clock.setTimer(delayMs, () => {
       if (!this.#isOver(run)) void this.#open(run);
     });
   }

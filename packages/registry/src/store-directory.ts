@@ -63,6 +63,8 @@ export class StoreDirectory {
   #served = new Map<string, ResourceTable>();
   /** Stores live as long as a request holds the schema table that they were created for. */
   #stores = new WeakMap<ResourceTable, GenericStore>();
+  /** A CRD that is deleted and created again has another base. */
+  readonly #baseOf = new WeakMap<GenericStore, ResourceBase>();
   readonly #watchers = new Set<ObjectWatcher>();
   #serviceHooks: KindHooks = {};
   #generation = -1;
@@ -92,7 +94,7 @@ export class StoreDirectory {
    */
   of(resource: ResourceTable): GenericStore {
     const store = this.#stores.get(resource);
-    if (store && this.#bases.has(resource.keyPrefix)) return store;
+    if (store && this.#baseOf.get(store) === this.#bases.get(resource.keyPrefix)) return store;
     this.sync();
     if (!isStored(resource) || !this.#isServed(resource)) throw resourceNotFound();
     return this.#open(resource, true);
@@ -164,14 +166,15 @@ export class StoreDirectory {
       const now = served.get(name);
       if (now === resource) continue;
       // A member that lags sees a CRD's deletion and re-creation at once.
-      const isAnother = now && (now.namespaced !== resource.namespaced || now.kind !== resource.kind);
-      if (isAnother || !prefixes.has(resource.keyPrefix)) this.#drop(resource.keyPrefix);
+      if ((now && isAnother(now, resource)) || !prefixes.has(resource.keyPrefix))
+        this.#drop(resource.keyPrefix);
     }
     this.#forgetIdleWatchers();
   }
 
   #isServed(resource: ResourceTable): boolean {
-    return this.#served.get(`${resource.group}/${resource.resource}`)?.keyPrefix === resource.keyPrefix;
+    const served = this.#served.get(`${resource.group}/${resource.resource}`);
+    return served?.keyPrefix === resource.keyPrefix && !isAnother(served, resource);
   }
 
   #drop(keyPrefix: string): void {
@@ -199,6 +202,7 @@ export class StoreDirectory {
     const base = this.#bases.get(resource.keyPrefix) ?? this.#openBase(resource, isLate);
     const store = this.#storeOn(base, resource);
     this.#stores.set(resource, store);
+    this.#baseOf.set(store, base);
     return store;
   }
 
@@ -321,4 +325,9 @@ function fieldTracker(schema: SchemaRegistry, resource: ResourceTable): WriteEnv
     if (manager === undefined) return;
     fieldTracking(schema, seen ?? resource, subresource).update(live, next, { manager, now });
   };
+}
+
+/** Whether two resources of one name belong to different CRDs. */
+function isAnother(one: ResourceTable, other: ResourceTable): boolean {
+  return one.namespaced !== other.namespaced || one.kind !== other.kind;
 }

@@ -295,3 +295,26 @@ test("a member that lags while a CRD is created again with another scope gets a 
   const [first] = (await stores.store("example.com", "dials").list({ namespace: "ns" })).items;
   t.deepEqual([first?.namespace, first?.name], ["ns", "one"]);
 });
+
+test("a request from before a CRD's re-creation in another scope finds no store", async (t) => {
+  const namespaced = definition([version("v1", {}, true)]);
+  const server = await open(t, { ...namespaced, spec: { ...namespaced.spec, scope: "Cluster" } });
+  const { resource } = server.dials("v1");
+  await removeDefinition(server);
+  await server.define(namespaced);
+  await server.dials("v1").list({ namespace: "" });
+  t.like(
+    t.throws(() => server.stores.storeOf(resource)),
+    { status: { code: 404 } },
+  );
+});
+
+test("a CRD keeps its kind when the one that had it before is forgotten later", async (t) => {
+  const server = await open(t, definition([version("v1", {}, true)]));
+  const { resource } = server.dials("v1");
+  const [schema, successor] = [builtinSchema(), { ...resource, resource: "knobs" }];
+  schema.setCrdResources("dials.example.com", [resource]);
+  schema.setCrdResources("knobs.example.com", [successor]);
+  schema.setCrdResources("dials.example.com", []);
+  t.is(schema.findResourceOfKind("example.com", "v1", resource.kind), successor);
+});

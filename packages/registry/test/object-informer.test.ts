@@ -95,3 +95,26 @@ test("an informer that skips unreadable objects relists after each rebuild, and 
     t.is(lists, expected);
   }
 });
+
+test("a handler that throws is logged, and the relist delivers what it missed", async (t) => {
+  const { configMaps, clock } = await openStores(t);
+  const [seen, levels] = [new Set<string>(), [] as string[]];
+  let failures = 1;
+  const informer = new ObjectInformer(
+    { store: configMaps, clock, log: (level) => levels.push(level) },
+    {
+      seen: ({ name }) => {
+        if (failures-- > 0) throw new Error("a bug");
+        seen.add(name);
+      },
+    },
+  );
+  for (const name of ["a", "b"]) await configMaps.create(configMap(name), context("ns"));
+  informer.start();
+  t.teardown(() => informer.stop());
+  await settle();
+  t.deepEqual([informer.isCaughtUp(), levels[0]], [false, "error"]);
+  clock.advance(500);
+  await informer.untilCaughtUp();
+  t.deepEqual([...seen], ["a", "b"]);
+});

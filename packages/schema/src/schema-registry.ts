@@ -223,6 +223,8 @@ export class SchemaRegistry {
     for (const resource of resources) {
       const prefix = `${resource.group}/${resource.version}/`;
       this.#resources.delete(prefix + resource.resource);
+      // After a rebuild of the cache, the CRD that has taken over the kind may have come first.
+      if (this.#resourcesByKind.get(prefix + resource.kind) !== resource) continue;
       this.#resourcesByKind.delete(prefix + resource.kind);
       this.#kinds.delete(prefix + resource.kind);
     }
