@@ -29,6 +29,11 @@ export class HandlerChain {
         const pending = filter.apply(exchange);
         if (pending !== undefined) await pending;
         if (exchange.hasResponded) break;
+        // The later filters would wait for a `close` event that has passed.
+        if (pending !== undefined && applied < this.#filters.length && exchange.isClosed) {
+          exchange.abort();
+          break;
+        }
       }
     } catch (error) {
       this.#guard.handle(exchange, error);

@@ -56,8 +56,10 @@ export class Http1Request implements RequestStream {
 
   readBody(listener: BodyListener): void {
     const request = this.#request;
-    if (request.readableEnded) {
-      listener.end();
+    // No event follows. Node has dropped the body, after a disconnect or an early response.
+    if (request.readableEnded || request.destroyed) {
+      if (this.hasBody) listener.broken();
+      else listener.end();
       return;
     }
     if (this.#isWaiting && !this.sink.headersSent) this.sink.writeContinue();

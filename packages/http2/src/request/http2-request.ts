@@ -34,6 +34,8 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
   #isBodyEnded = false;
   #isRefused = false;
   #held: Buffer[] | undefined;
+  /** Safety: what was held has been dropped, so the body must not pass for a shorter or an empty one. */
+  #isBodyLost = false;
   #body: BodyListener | undefined;
   #isPaused = false;
   /** Bytes that were read and not yet given back to the client's window. */
@@ -78,7 +80,7 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
   }
 
   get hasBody(): boolean {
-    return !this.#isBodyEnded || this.#held !== undefined;
+    return !this.#isBodyEnded || this.#held !== undefined || this.#isBodyLost;
   }
 
   get destroyed(): boolean {
@@ -105,7 +107,8 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
     this.#held = undefined;
     this.#body = listener;
     if (held) for (const chunk of held) this.#take(listener, chunk);
-    if (this.#isBodyEnded) listener.end();
+    if (this.#isBodyLost) listener.broken();
+    else if (this.#isBodyEnded) listener.end();
     else if (this.#stream.isClosed) listener.broken();
   }
 
@@ -123,9 +126,8 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
   refuseBody(): void {
     this.#isRefused = true;
     this.resumeBody();
-    const held = this.#held;
-    this.#held = undefined;
-    if (held) for (const chunk of held) this.#stream.consumed(chunk.length);
+    for (const chunk of this.#held ?? []) this.#stream.consumed(chunk.length);
+    this.#dropHeld();
   }
 
   respond(status: number, headers: OutgoingHttpHeaders, isWhole: boolean): boolean {
@@ -182,13 +184,18 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
   }
 
   closed(): void {
-    this.#held = undefined;
+    this.#dropHeld();
     if (!this.#isBodyEnded) this.#body?.broken();
     this.emit("close");
   }
 
   drained(): void {
     this.emit("drain");
+  }
+
+  #dropHeld(): void {
+    this.#isBodyLost ||= this.#held !== undefined;
+    this.#held = undefined;
   }
 
   #take(body: BodyListener, chunk: Buffer): void {
