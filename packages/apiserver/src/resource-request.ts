@@ -1,6 +1,6 @@
 /** A request for a served resource, as a verb handler receives it. */
 import type { UserInfo } from "@quorate/auth";
-import { formatTime, type GroupVersionKind, type ResourceRef } from "@quorate/object";
+import { formatTime, type GroupVersionKind, type ResourceRef, timeout } from "@quorate/object";
 import type { ResourceStore, WriteContext } from "@quorate/registry";
 import {
   ConvertingTracking,
@@ -19,6 +19,9 @@ import type { WriteOptions } from "./request/write-options.ts";
 import { CONTENT_TYPES } from "./response/media-type.ts";
 import type { ResourceCodec } from "./response/resource-codec.ts";
 import { STAGE } from "./timing/stage-times.ts";
+
+/** Bound: the timeout of a write, whatever its client requested; deletecollection has none. */
+const WRITE_MS_MAX = 34_000;
 
 /** What a verb works on: the request, the resource and subresource it names, the user. */
 export class ResourceRequest {
@@ -103,6 +106,20 @@ export class ResourceRequest {
       pacer: exchange.pacer,
       warn: (text) => exchange.warn(text),
       committed: (took) => exchange.timing.committed(took),
+      requireTime: () => {
+        if (this.timeLeftMs <= 0) throw timeout("request did not complete within requested timeout");
+      },
     };
+  }
+
+  /** The time that a write has left; 0 once the client no longer waits. */
+  get timeLeftMs(): number {
+    const { exchange } = this;
+    if (exchange.hasResponded || exchange.isClosed) return 0;
+    const endsAt =
+      this.info.verb === "deletecollection"
+        ? exchange.deadlineAt
+        : Math.min(exchange.deadlineAt, exchange.timing.startedAt + WRITE_MS_MAX);
+    return Math.max(0, endsAt - this.api.clock.now());
   }
 }

@@ -121,6 +121,8 @@ export interface WriteContext extends Omit<StrategyContext, "gates"> {
   readonly asProtobuf?: boolean;
   /** Receives the latency breakdown of each write, as far as the store reports it. */
   readonly committed?: (took: CommitTimes | undefined) => void;
+  /** Called just before a write is sent to the store; throws if its client no longer waits. */
+  readonly requireTime?: () => void;
   /** Spreads a large write over several turns of the event loop; absent: it runs in one go. */
   readonly pacer?: Pacer;
   /**

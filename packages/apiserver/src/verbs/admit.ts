@@ -35,8 +35,6 @@ const OPTIONS_KINDS: Readonly<Record<Operation, string>> = {
   DELETE: "DeleteOptions",
   CONNECT: "",
 };
-/** Bound: the timeout of a write, whatever its client requested; deletecollection has none. */
-const WRITE_MS_MAX = 34_000;
 
 /** What plugins see of a write; `oldObject` is absent for a create, `object` for a delete. */
 export function admissionRequest(
@@ -60,7 +58,7 @@ export function admissionRequest(
     options: options && { ...options, kind: OPTIONS_KINDS[operation], apiVersion: "meta.k8s.io/v1" },
     object,
     oldObject,
-    timeLeftMs: () => timeLeftMs(request),
+    timeLeftMs: () => request.timeLeftMs,
     warn: (text) => exchange.warn(text),
     annotate: (key, value, level) => exchange.audit?.annotate(key, value, level),
     traceparent: exchange.timing.trace && traceparentOf(exchange.timing.trace),
@@ -72,16 +70,6 @@ export function admissionRequest(
 /** The options of a connection have no metadata. */
 function nameIn(object: KubernetesObject | undefined): string {
   return object?.metadata?.name ?? "";
-}
-
-/** 0 once the client no longer waits. */
-function timeLeftMs({ api, exchange, info }: ResourceRequest): number {
-  if (exchange.hasResponded || exchange.isClosed) return 0;
-  const endsAt =
-    info.verb === "deletecollection"
-      ? exchange.deadlineAt
-      : Math.min(exchange.deadlineAt, exchange.timing.startedAt + WRITE_MS_MAX);
-  return Math.max(0, endsAt - api.clock.now());
 }
 
 /** Runs the mutating plugins; `object` is changed in place. */

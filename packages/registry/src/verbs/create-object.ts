@@ -113,6 +113,7 @@ async function writeNew(
   if (!context.dryRun) {
     const stored = await encode(object, context.asProtobuf);
     if (context.pacer?.isLarge) await context.pacer.pause();
+    context.requireTime?.();
     return retryWithoutManagedFields(object, { stored, encode }, (bytes) =>
       writer.create(key, bytes, companions),
     );

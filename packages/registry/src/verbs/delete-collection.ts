@@ -1,6 +1,6 @@
 /**
  * DELETECOLLECTION: deletes all that a list selects, ignoring objects that are already gone. Returns the
- * list.
+ * list. The first error stops it, and nothing is deleted after the response.
  */
 
 import { StatusError } from "@quorate/object";
@@ -24,14 +24,16 @@ export async function deleteCollection(
   const { confirmList } = context;
   await confirmList?.();
   let at = 0;
+  const failures: unknown[] = [];
   const work = async (): Promise<void> => {
-    for (;;) {
+    while (failures.length === 0) {
       const item = result.items[at++];
       if (!item) return;
       // A deletion that waits for nothing, as in a dry run, would block the event loop for all items.
       await afterTimeSlice();
       const { namespace, name } = item;
       try {
+        context.requireTime?.();
         const pacer = context.pacer && new Pacer();
         await deleteObject(environment, {
           namespace,
@@ -40,12 +42,13 @@ export async function deleteCollection(
           context: { ...context, namespace, pacer },
         });
       } catch (error) {
-        if (!(error instanceof StatusError)) throw error;
-        const isReplaced = confirmList && error.status.reason === "Conflict";
-        if (error.status.code !== 404 && !isReplaced) throw error;
+        const status = error instanceof StatusError ? error.status : undefined;
+        const isReplaced = confirmList && status?.reason === "Conflict";
+        if (status?.code !== 404 && !isReplaced) failures.push(error);
       }
     }
   };
   await Promise.all(Array.from({ length: WORKERS }, work));
+  if (failures.length > 0) throw failures[0];
   return result;
 }

@@ -96,6 +96,7 @@ async function attempt(
     if (context.dryRun) {
       return { object: dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };
     }
+    context.requireTime?.();
     const outcome = await writeTerminating(environment, key, { next, stored }, current.revision);
     if (!outcome.written) return { current: outcome.current };
     context.committed?.(outcome.took);
@@ -105,6 +106,7 @@ async function attempt(
   }
   if (context.dryRun) return { object: current, deleted: true };
   const companions = hooks.companions && (await hooks.companions(undefined, object, context));
+  context.requireTime?.();
   const outcome = await writer.remove(key, current.revision, companions);
   if (!outcome.removed) return { current: outcome.current };
   context.committed?.(outcome.took);

@@ -230,6 +230,7 @@ async function write(
   if (request.context.asProtobuf && !isMessage && environment.writer.takesProtobuf) {
     stored = await environment.encode(next, true);
   }
+  request.context.requireTime?.();
   const replace = (bytes: Buffer) => environment.writer.replace(key, bytes, object.revision, companions);
   const { encode } = environment;
   return request.options.keepsFields
@@ -255,6 +256,7 @@ async function remove(
 ): Promise<WriteOutcome> {
   if (context.dryRun) return { written: true, object: dryObject(key, next) };
   const companions = await hooks.companions?.(undefined, current, context);
+  context.requireTime?.();
   const outcome = await writer.remove(key, origin.object!.revision, companions);
   if (!outcome.removed) return { written: false, current: outcome.current };
   await hooks.afterRemoval?.(current, context);
