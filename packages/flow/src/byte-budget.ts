@@ -23,9 +23,12 @@ export class ByteBudget {
     return this.#used;
   }
 
-  /** The bytes charged for a request; capped, so that one larger than a level's share can still execute. */
+  /**
+   * The bytes charged for a request. They are capped below a level's share, so that a larger one can still
+   * execute, beside the small ones that never stop coming.
+   */
   countedBytes(bytes: number): number {
-    return Math.min(bytes, this.bytesMax / 2);
+    return Math.min(bytes, this.bytesMax * 0.4);
   }
 
   /** Whether a request may begin at a level that uses `usedByLevel` already. */

@@ -102,6 +102,13 @@ test("a request larger than the whole budget still gets its turn", (t) => {
   t.is(requests[1]!.state, "running");
 });
 
+test("a request larger than its level's memory runs beside small ones", (t) => {
+  const { control } = loadOf(10, {}, 1_000_000);
+  const flow = control.classify(userOf("jane"), LIST_PODS);
+  const requests = [1_000, 50_000_000].map((bytes) => control.enter(flow, arrival("jane", { bytes })));
+  t.is(states(requests), "running running");
+});
+
 test("what a write leaves to do holds its seats behind the response", (t) => {
   const { control, clock } = loadOf(4);
   const flow = control.classify(userOf("jane"), LIST_PODS);
