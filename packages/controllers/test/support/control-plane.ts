@@ -46,7 +46,10 @@ export async function controlPlane(t: TestScope, convert?: ConvertObjects): Prom
   const schema = builtinSchema();
   const stores = openObjectStores({ kv, schema, clock, random, convert });
   await stores.ready();
+  // The timers of controllers and watches do not keep the process; in a member, its listener does.
+  const keepAlive = setInterval(() => {}, LIMIT_MS);
   t.teardown(async () => {
+    clearInterval(keepAlive);
     await stores.close();
     await kv.close();
   });
@@ -86,7 +89,6 @@ async function untilObject(
   const watch = await store.watch({ namespace: "", resourceVersion: "0", allowBookmarks: false });
   let fail: (error: Error) => void = () => {};
   let last: KubernetesObject | undefined;
-  // Controllers' timers do not keep the process; this one does.
   const overdue = setTimeout(() => fail(new Error(`${name} is still: ${JSON.stringify(last)}`)), LIMIT_MS);
   try {
     for (;;) {
