@@ -41,7 +41,8 @@ const PAGE_SIZE = 1_000;
 /** Bound: keys of the index that are summed up between two pages. */
 const SUMMED_KEYS_MAX = 2_000;
 const NO_ROOM =
-  "the disk is nearly full, and the history that was copied was needed back: free some space first";
+  "the disk is nearly full or the store is at twice its quota, and the history that was copied was needed " +
+  "back: free some space first, or read the copy faster";
 
 /** The state's digest, the compaction's progress, and how to pin it. */
 interface FrozenOptions {

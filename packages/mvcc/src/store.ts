@@ -324,7 +324,7 @@ export class Store implements StoreState {
     return this.#compaction.pin();
   }
 
-  /** Aborts the copies in progress that hold back a compaction: for when the disk is nearly full. */
+  /** Aborts the copies in progress that hold back a compaction: for when the space is needed. */
   endCopies(): void {
     this.#compaction.endReaders();
   }

@@ -1,4 +1,13 @@
+import type { Socket } from "node:net";
+import { crc32 } from "node:zlib";
+import { ManualClock } from "@quorate/base";
+import type { StateStorage } from "@quorate/mvcc";
 import test from "ava";
+import type { ByteReader } from "../src/codec/byte-reader.ts";
+import { FRAME, FrameParser } from "../src/peers/peer-frame.ts";
+import type { SnapshotHead } from "../src/peers/peer-transport.ts";
+import { IncomingSnapshot } from "../src/snapshots/incoming-snapshot.ts";
+import { SnapshotReceiver } from "../src/snapshots/snapshot-receiver.ts";
 import { TestCluster } from "./cluster-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);
@@ -134,4 +143,40 @@ test("a snapshot that is being installed while the member stops is not thrown aw
   await new Promise((resolve) => setImmediate(resolve));
   t.false(isDiscarded);
   finish.resolve();
+});
+
+test("large chunks are acknowledged before they fill the sender's window", async (t) => {
+  const incoming = new IncomingSnapshot(1n, {} as SnapshotHead, new ManualClock(), () => {});
+  const sent: number[] = [];
+  const parser = new FrameParser();
+  const write = (frame: Buffer) => parser.push(frame, (kind) => sent.push(kind));
+  incoming.attach({ write, pause() {}, resume() {} } as unknown as Socket);
+  const data = Buffer.alloc(1_400_000);
+  for (let i = 0; i < 5; i++) incoming.chunk({ uint32: () => crc32(data), bytes: () => data } as ByteReader);
+  const chunks = incoming[Symbol.asyncIterator]();
+  for (let i = 0; i < 5; i++) await chunks.next();
+  t.true(sent.includes(FRAME.snapshotAck));
+});
+
+test("a snapshot that is not needed is refused while another one is being received", async (t) => {
+  const storage = { stage: () => new Promise(() => {}) } as unknown as StateStorage;
+  const handlers = { committedIndex: () => 5, offer: async () => false, note() {} };
+  const receiver = new SnapshotReceiver(storage, { clusterId: 1n, memberId: 2n }, handlers);
+  const receive = (index: number) =>
+    receiver.receive(1n, { meta: { index } } as SnapshotHead, (async function* () {})());
+  void receive(9);
+  await t.throwsAsync(receive(5), { code: "SNAPSHOT_BROKEN" });
+});
+
+test("a copy whose reader has stalled ends when its history takes the store to twice the quota", async (t) => {
+  const cluster = await TestCluster.start(1, { quotaBytes: 100_000 });
+  t.teardown(() => cluster.stop());
+  const { kv, replica } = await cluster.leader();
+  const put = () => kv.put({ key: bytes("a"), value: Buffer.alloc(30_000) });
+  await put();
+  const copy = replica.store.freeze();
+  t.teardown(() => copy.release());
+  for (let i = 0; i < 7; i++) await kv.compact({ revision: (await put()).header.revision });
+  await cluster.until(() => replica.store.quotaUse < 1, "dropped history");
+  await t.throwsAsync(copy.pages().next(), { code: "SNAPSHOT_BROKEN" });
 });

@@ -13,8 +13,8 @@ import { encodeFrame, FRAME } from "../peers/peer-frame.ts";
 import type { SnapshotHead } from "../peers/peer-transport.ts";
 
 const QUEUE_BYTES_MAX = 4 * 1024 * 1024;
-/** Chunks consumed between two acknowledgements. */
-const ACK_EVERY = 8;
+/** Chunks consumed between two acknowledgements, or bytes: a few large chunks fill the sender's window. */
+const ACK_EVERY = { chunks: 8, bytes: 2 * 1024 * 1024 } as const;
 /** The interval of keep-alives to the sender. */
 const ALIVE_MS = 5000;
 /** How long an interrupted or finished transfer is kept for its sender to reconnect. */
@@ -127,14 +127,16 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
-    for (;;) {
+    for (let bytes = 0; ; ) {
       const next = this.#queue.shift();
       if (next) {
         this.#queuedBytes -= next.length;
         if (this.#queuedBytes < QUEUE_BYTES_MAX / 2) this.#socket?.resume();
+        bytes += next.length;
         yield next;
-        this.#taken++;
-        if (this.#taken % ACK_EVERY === 0) this.#tell(FRAME.snapshotAck, this.#taken);
+        if (++this.#taken % ACK_EVERY.chunks > 0 && bytes < ACK_EVERY.bytes) continue;
+        bytes = 0;
+        this.#tell(FRAME.snapshotAck, this.#taken);
       } else if (this.#error) throw this.#error;
       else if (this.#ended) return;
       else {

@@ -204,7 +204,8 @@ export class OutgoingSnapshot {
     } catch (error) {
       const reason = messageOf(error);
       connection.socket.end(encodeFrame(FRAME.snapshotFailed, (w) => w.text(reason)));
-      await new Promise<void>((resolve) => connection.socket.once("close", resolve));
+      if (!connection.socket.closed)
+        await new Promise<void>((resolve) => connection.socket.once("close", resolve));
       throw new Final(error as Error);
     }
     if (next.done) {

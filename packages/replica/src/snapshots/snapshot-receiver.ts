@@ -58,12 +58,13 @@ export class SnapshotReceiver {
   /** Resolves when the state is installed, or is not needed; rejects if it can't be accepted. */
   async receive(from: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const { meta } = head;
+    // Safety: also for a snapshot that is not needed, whose offer would replace the one being installed.
+    if (this.#busy) throw new CodedError("SNAPSHOT_BROKEN", "another snapshot is being received");
     if (meta.index <= this.#handlers.committedIndex()) {
       // Raft reports this member's position to the leader.
       await this.#handlers.offer(head);
       return;
     }
-    if (this.#busy) throw new CodedError("SNAPSHOT_BROKEN", "another snapshot is being received");
     this.#busy = true;
     let staged: StagedState | undefined;
     try {

@@ -20,6 +20,8 @@ import { SpaceReport } from "./space-report.ts";
 
 /** From this share of the quota on, the member warns. */
 const QUOTA_WARNING = { share: 0.8, everyMs: 600_000 } as const;
+/** Bound: a backup whose client has stalled pins history, and the quota does not apply meanwhile. */
+const PINNED_QUOTA_USE_MAX = 2;
 
 /** What the upkeep needs of the replica. */
 export interface UpkeepOptions {
@@ -106,7 +108,8 @@ export class Upkeep {
   /** Does what is due. */
   tick(now: number, hasLeader: boolean, isLeading: boolean): void {
     this.#space?.tick(now, this.#options.writtenBytes());
-    if (this.isShortOfSpace) this.#options.state().store.endCopies();
+    const { store } = this.#options.state();
+    if (this.isShortOfSpace || store.quotaUse > PINNED_QUOTA_USE_MAX) store.endCopies();
     this.#reclaimer.tick();
     this.#warnOfQuota(now);
     this.spaceQuorum.tick(isLeading);
