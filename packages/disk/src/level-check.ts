@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { messageOf } from "@quorate/base";
 import { errnoOf, fileDamaged } from "./disk-error.ts";
 import { hasHole } from "./level-log.ts";
-import { type LevelVersion, readManifest, versionOf } from "./level-manifest.ts";
+import { type LevelVersion, versionOf } from "./level-manifest.ts";
 import { findTableDamage } from "./level-table.ts";
 
 const TABLES_AT_ONCE = 3;
@@ -70,8 +70,8 @@ export async function checkLevelFiles(folder: string): Promise<LevelFiles> {
 /**
  * Checks the tables of a store that is open, and so may delete some meanwhile. Rejects with STATE_DAMAGED.
  */
-export async function checkOpenTables(folder: string): Promise<void> {
-  await checkTables(folder, versionOf(await readManifest(folder)), (error) => errnoOf(error) !== "ENOENT");
+export async function checkOpenTables(folder: string, version: LevelVersion): Promise<void> {
+  await checkTables(folder, version, (error) => errnoOf(error) !== "ENOENT");
 }
 
 /**

@@ -8,7 +8,7 @@
  */
 import { CRC32C_START, crc32c, crc32cOf } from "@quorate/base";
 
-const BLOCK_BYTES = 32_768;
+export const BLOCK_BYTES = 32_768;
 const HEADER_BYTES = 7;
 const FULL = 1;
 const FIRST = 2;
@@ -44,11 +44,11 @@ export interface LevelLogRecord {
   readonly end: number;
 }
 
-/** The records from the start of the log up to the first that is incomplete or damaged. */
-export function* levelLogRecords(bytes: Buffer): Generator<LevelLogRecord> {
+/** The records from `from` on, up to the first that is incomplete or damaged. `bytes` begin with a block. */
+export function* levelLogRecords(bytes: Buffer, from = 0): Generator<LevelLogRecord> {
   let parts: Buffer[] = [];
   let start = 0;
-  for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+  for (let at = from; at + HEADER_BYTES <= bytes.length; ) {
     if (nextBlock(at) - at < HEADER_BYTES) {
       at = nextBlock(at);
       continue;

@@ -24,6 +24,7 @@ import { folderBytes } from "./folder-bytes.ts";
 import { checkOpenTables } from "./level-check.ts";
 import { type Compactable, compactInSlices } from "./level-compact.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
+import { OpenManifest } from "./level-manifest.ts";
 import { PageIterator, releaseValue } from "./level-page.ts";
 import { scanInThread } from "./level-scan.ts";
 import { keyText, StoreWalk } from "./store-walk.ts";
@@ -113,6 +114,7 @@ export class LevelStore implements OrderedStore {
   onDamage: ((error: Error) => Error) | undefined;
   readonly #database: Database;
   readonly #folder: string;
+  readonly #manifest: OpenManifest;
   readonly #shownAs: string;
   readonly #isLarge: boolean;
   readonly #onSync: LevelStoreOptions["onSync"];
@@ -142,6 +144,7 @@ export class LevelStore implements OrderedStore {
     this.#shownAs = shownAs ?? folder;
     this.#database = database;
     this.#folder = folder;
+    this.#manifest = new OpenManifest(folder);
     this.#onSync = onSync;
   }
 
@@ -238,7 +241,7 @@ export class LevelStore implements OrderedStore {
   }
 
   async checkFiles(): Promise<void> {
-    await checkOpenTables(this.#folder).catch((error: unknown) => {
+    await checkOpenTables(this.#folder, await this.#manifest.version()).catch((error: unknown) => {
       throw this.#errorOf(error, "checking the state in");
     });
   }

@@ -4,8 +4,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
+import { Level } from "level";
 import { DataDirectory } from "../src/data-directory.ts";
 import { checkLevelFiles } from "../src/level-check.ts";
+import { OpenManifest, readManifest, versionOf } from "../src/level-manifest.ts";
 import { findTableDamage } from "../src/level-table.ts";
 import { StoppedDirectory } from "../src/stopped-directory.ts";
 
@@ -145,5 +147,27 @@ test("the lock's database is made anew where it is damaged, and still locks", as
     const directory = await DataDirectory.open({ path });
     await t.throwsAsync(DataDirectory.open({ path }), { code: "DIRECTORY_LOCKED" });
     await directory.close();
+  }
+});
+
+test("an open store's manifest is parsed edit by edit, across blocks and unfinished appends", async (t) => {
+  const { folder } = await filled(t, 1);
+  const database = new Level<Buffer, Buffer>(folder, { keyEncoding: "buffer", valueEncoding: "buffer" });
+  // Edits hold keys: long ones fill several blocks.
+  for (let i = 0; i < 12; i++) {
+    await database.put(randomBytes(3_000), Buffer.alloc(1));
+    await (database as unknown as { compactRange(from: Buffer, to: Buffer): Promise<void> }).compactRange(
+      Buffer.alloc(0),
+      Buffer.alloc(4, 0xff),
+    );
+  }
+  await database.close();
+  const whole = await readManifest(folder);
+  t.true(whole.length > 65_536);
+  const path = join(folder, readFileSync(join(folder, "CURRENT"), "utf8").trim());
+  const manifest = new OpenManifest(folder);
+  for (let end = 0; end < whole.length + 4_999; end += 4_999) {
+    writeFileSync(path, whole.subarray(0, end));
+    t.deepEqual(await manifest.version(), versionOf(whole.subarray(0, end)));
   }
 });
