@@ -160,7 +160,7 @@ test("an object is served in every version of its kind", async (t) => {
   t.is(patched.json.spec.targetCPUUtilizationPercentage, 70);
 });
 
-test("metadata alone is the same in every version, since watchers of all versions share its bytes", async (t) => {
+test("metadata alone is the same in all versions, whose watchers share its bytes", async (t) => {
   const { admin } = t.context;
   const scaleTargetRef = { kind: "Deployment", name: "d", apiVersion: "apps/v1" };
   const spec = { maxReplicas: 3, scaleTargetRef, behavior: { scaleUp: { stabilizationWindowSeconds: 1 } } };

@@ -8,6 +8,7 @@
  */
 import { CRC32C_START, crc32c, crc32cOf } from "@quorate/base";
 
+/** A fragment never crosses a multiple of this. */
 export const BLOCK_BYTES = 32_768;
 const HEADER_BYTES = 7;
 const FULL = 1;

@@ -207,7 +207,7 @@ test("a slow watcher that the ring has overtaken goes on from history, others ne
   t.is(fast.events.length, 300);
 });
 
-test("a quiet watcher gets a burst that overruns the ring, though its last revision is compacted", async (t) => {
+test("a quiet watcher whose revision is compacted gets a burst that overruns the ring", async (t) => {
   const { configMaps, kv } = await openStores(t);
   const data = { filler: "x".repeat(100_000) };
   for (let i = 100; i < 220; i++) await configMaps.create(configMap(`c${i}`, data), context("ns"));

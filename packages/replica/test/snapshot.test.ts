@@ -168,7 +168,7 @@ test("a snapshot that is not needed is refused while another one is being receiv
   await t.throwsAsync(receive(5), { code: "SNAPSHOT_BROKEN" });
 });
 
-test("a copy whose reader has stalled ends when its history takes the store to twice the quota", async (t) => {
+test("a stalled copy ends when its history takes the store to twice the quota", async (t) => {
   const cluster = await TestCluster.start(1, { quotaBytes: 100_000 });
   t.teardown(() => cluster.stop());
   const { kv, replica } = await cluster.leader();

@@ -104,8 +104,8 @@ export class ResourceCodec {
   }
 
   /**
-   * The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. Compat: it is the
-   * same in all versions, without the annotations that a conversion adds.
+   * The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. Compat: it is
+   * the same in all versions, without the annotations that a conversion adds.
    */
   partialMessage(stored: StoredObject): Buffer {
     const message = stored.message ?? (this.#isStorage && stored.findEncoded(this.#messageForm));
