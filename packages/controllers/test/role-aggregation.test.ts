@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { type KubernetesObject, objectsIn } from "@quorate/object";
 import test from "ava";
 import { RoleAggregation } from "../src/roles/role-aggregation.ts";
@@ -43,4 +44,21 @@ test("a role has the rules of those that it selects, sums among them, and loses 
   await plane.store(GROUP, "clusterroles").delete("", "b-pods", {}, context);
   const after = await plane.until(at, (object) => resources(object).length === 2);
   t.deepEqual(resources(after), ["configmaps", "shared"]);
+});
+
+test("roles that aggregate each other come to rest", async (t) => {
+  const plane = await controlPlane(t);
+  const create = (object: KubernetesObject) => plane.create(GROUP, "clusterroles", object);
+  for (const [name, other] of ["ab", "ba"] as const) {
+    await create(role(name!, { aggregationRule: sumOf(name!), rules: [] }, { [other!]: "true" }));
+    await create(role(`z${name}`, { rules: [rule(name!)] }, { [name!]: "true" }));
+  }
+  const aggregation = new RoleAggregation(plane);
+  aggregation.start();
+  t.teardown(() => aggregation.stop());
+  for (const name of "ab")
+    await plane.until([GROUP, "clusterroles", "", name], (object) => objectsIn(object, "rules").length === 2);
+  const revision = await plane.kv.barrier();
+  await setTimeout(300);
+  t.is(await plane.kv.barrier(), revision);
 });

@@ -123,7 +123,11 @@ export class CustomKind implements Kind, KindVersions {
     return customScale(this.plan.scale ?? NO_SCALE);
   }
 
-  readonly fieldText: Kind["fieldText"] = (valueAt, field) => String(valueAt(field) ?? "");
+  /** An object that was stored under an earlier schema may have anything there. */
+  readonly fieldText: Kind["fieldText"] = (valueAt, field) => {
+    const value = valueAt(field) ?? "";
+    return typeof value === "object" ? "" : String(value);
+  };
 
   /** For callers that read an object of another version directly; the registry does the full conversion. */
   fromStorage(object: KubernetesObject): KubernetesObject {

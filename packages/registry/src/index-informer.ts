@@ -2,10 +2,11 @@
  * An informer for callers that keep their own index of a resource: every object is set or removed by key, and
  * deletions missed while the watch was down are replayed. During a relist the old index stays valid.
  */
+import { messageOf } from "@quorate/base";
 import { type InformerOptions, ObjectInformer } from "./object-informer.ts";
 import type { StoredObject } from "./stored-object.ts";
 
-/** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. Neither may throw. */
+/** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. */
 export interface IndexHandlers {
   readonly set: (key: string, object: StoredObject, previous?: StoredObject) => void;
   readonly remove: (key: string) => void;
@@ -15,12 +16,14 @@ export interface IndexHandlers {
 export class IndexInformer {
   readonly #follower: ObjectInformer;
   readonly #handlers: IndexHandlers;
+  readonly #log: InformerOptions["log"];
   /** The relist round in which each object was last delivered. */
   readonly #deliveredIn = new Map<string, number>();
   #round = 0;
 
   constructor(options: InformerOptions, handlers: IndexHandlers) {
     this.#handlers = handlers;
+    this.#log = options.log;
     this.#follower = new ObjectInformer(options, {
       seen: (object, previous) => {
         const key = keyOf(object);
@@ -51,7 +54,13 @@ export class IndexInformer {
     const begun = ++this.#round;
     void this.#follower.untilCaughtUp().then(() => {
       if (begun !== this.#round) return;
-      for (const [key, told] of this.#deliveredIn) if (told < begun) this.#forget(key);
+      for (const [key, told] of this.#deliveredIn) {
+        try {
+          if (told < begun) this.#forget(key);
+        } catch (error) {
+          this.#log("error", "an informer failed on a deletion", { key, why: messageOf(error) });
+        }
+      }
     });
   }
 

@@ -45,8 +45,14 @@ function fieldReader(kind: Kind, field: string): Pick<IndexTerm, "id" | "read"> 
   return { id: `${apiVersion} ${field}`, read: readable(read) };
 }
 
+/** Safety: the change feed calls it, and must not throw. A request's own selector meets the error again. */
 function readable(read: IndexTerm["read"]): IndexTerm["read"] {
-  return (object) => (object.isReadable(ignore) ? read(object) : UNKNOWN);
+  return (object) => {
+    try {
+      object.requireReadable();
+      return read(object);
+    } catch {
+      return UNKNOWN;
+    }
+  };
 }
-
-function ignore(): void {}

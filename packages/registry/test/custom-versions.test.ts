@@ -318,3 +318,19 @@ test("a CRD keeps its kind when the one that had it before is forgotten later", 
   schema.setCrdResources("dials.example.com", []);
   t.is(schema.findResourceOfKind("example.com", "v1", resource.kind), successor);
 });
+
+test("a CRD does not replace a built-in resource in another version either", async (t) => {
+  const { resource } = (await open(t, definition([version("v1", {}, true)]))).dials("v1");
+  const schema = builtinSchema();
+  const roles = { group: "rbac.authorization.k8s.io", version: "v9", resource: "clusterroles" };
+  schema.setCrdResources("clusterroles.rbac.authorization.k8s.io", [{ ...resource, ...roles }]);
+  t.deepEqual([...schema.crdResources()], []);
+});
+
+test("a selectable field that holds an object, from an earlier schema, is empty", async (t) => {
+  const { resource } = (await open(t, definition([version("v1", {}, true)]))).dials("v1");
+  t.is(
+    resource.customKind!.fieldText(() => ({ toString: "x" }) as never, "spec.ref"),
+    "",
+  );
+});

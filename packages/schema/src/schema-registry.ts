@@ -171,10 +171,10 @@ export class SchemaRegistry {
 
   /**
    * Replaces the resources of a CRD, one for each served version; an empty list removes it. Built-in versions
-   * are left out: a CRD never replaces what the server itself serves.
+   * and resources are left out: a CRD never replaces what the server itself serves.
    */
   setCrdResources(crd: string, given: readonly ResourceTable[]): void {
-    const resources = given.filter(({ group, version }) => !this.#isBuiltin(group, version));
+    const resources = given.filter((resource) => !this.#isBuiltin(resource));
     const former = this.#defined.get(crd);
     if (former === undefined && resources.length === 0) return;
     if (former !== undefined) this.#forget(former);
@@ -190,9 +190,12 @@ export class SchemaRegistry {
     for (const resources of this.#defined.values()) yield* resources;
   }
 
-  #isBuiltin(group: string, version: string): boolean {
-    const builtin = this.#tables.groups.find((one) => one.group === group);
-    return builtin?.versions.some((one) => one.version === version) ?? false;
+  #isBuiltin({ group, version, resource }: ResourceTable): boolean {
+    const versions = this.#tables.groups.find((one) => one.group === group)?.versions ?? [];
+    // Safety: admission, authorizers and controllers find a store by group and resource, in any version.
+    return versions.some(
+      (one) => one.version === version || one.resources.some((table) => table.resource === resource),
+    );
   }
 
   #servedGroups(): readonly GroupTable[] {

@@ -5,7 +5,6 @@
  */
 import {
   JsonSet,
-  jsonEqual,
   type KubernetesObject,
   type LabelSelectorSpec,
   labelSelectorFrom,
@@ -32,6 +31,16 @@ function aggregate(role: KubernetesObject, roles: readonly KubernetesObject[]): 
     }
   }
   return rules;
+}
+
+/** In any order: roles that aggregate each other would swap theirs in every pass. */
+function hasSameRules(rules: readonly unknown[], wanted: readonly unknown[]): boolean {
+  const known = new JsonSet();
+  return (
+    rules.length === wanted.length &&
+    rules.every((rule) => known.add(rule)) &&
+    !wanted.some((rule) => known.add(rule))
+  );
 }
 
 /** Watches all ClusterRoles and writes those whose aggregated rules changed. */
@@ -68,7 +77,7 @@ export class RoleAggregation implements Controller {
     // Aggregation may be nested: the watch event of this write starts another pass.
     for (const role of roles.filter((one) => one["aggregationRule"])) {
       const rules = aggregate(role, roles);
-      if (jsonEqual(listIn(role, "rules"), rules)) continue;
+      if (hasSameRules(listIn(role, "rules"), rules)) continue;
       await changeObject(this.#roles, this.#context.clock, {
         namespace: "",
         name: role.metadata.name!,
