@@ -4,7 +4,7 @@
  * barrier is sent after its reads have arrived, so it covers every write acknowledged before any of them.
  * The only member of a cluster mostly needs none: see `Kv.findLatestRevision`.
  */
-import type { Clock } from "@quorate/base";
+import { type Clock, hasCode } from "@quorate/base";
 import { serviceUnavailable, tooLargeResourceVersion } from "@quorate/object";
 import type { ChangeFeed } from "./cache/change-feed.ts";
 import { statusOfKvError } from "./kv-status.ts";
@@ -112,11 +112,14 @@ export class CacheFreshness {
   #catchUp(): Promise<number> {
     const limitMs = this.#limitMs;
     return new Promise((resolve, reject) => {
-      const timer = this.#clock.setTimer(limitMs, () => {
+      const late = () =>
         reject(serviceUnavailable("the watch cache has not caught up with the store in time"));
-      });
-      const done = this.#feed.catchUp(limitMs);
-      done.then(resolve, reject).finally(() => timer.cancel());
+      const timer = this.#clock.setTimer(limitMs, late);
+      // The barrier ends first, so that a store without a leader is reported as such.
+      this.#feed
+        .catchUp(Math.ceil(limitMs * 0.9))
+        .then(resolve, (error) => (hasCode(error, "TIMEOUT") ? late() : reject(error)))
+        .finally(() => timer.cancel());
     });
   }
 }

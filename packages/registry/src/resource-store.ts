@@ -127,7 +127,8 @@ export interface WriteContext extends Omit<StrategyContext, "gates"> {
   readonly pacer?: Pacer;
   /**
    * deleteCollection calls it after its list, and fails if it throws. It then deletes only the objects that
-   * it listed, and no later ones with their names.
+   * it listed, and no later ones with their names. It also goes on past objects whose deletion is denied,
+   * so that a controller empties a namespace as far as it can.
    */
   readonly confirmList?: () => Promise<void>;
 }

@@ -1,4 +1,5 @@
 import type { Kv, KvErrorCode } from "@quorate/mvcc";
+import { badRequest, type KubernetesObject } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { FaultyKv } from "./support/faulty-kv.ts";
 import { configMap, context, openStores } from "./support/open-stores.ts";
@@ -76,4 +77,16 @@ test("in a full store a deletion makes room for its own mark", async (t) => {
   t.truthy(object.decode().metadata.deletionTimestamp);
   t.deepEqual(object.decode().metadata.annotations, { kept: "yes" });
   t.true(object.json.length < made.json.length);
+});
+
+test("a controller's deleteCollection goes on past an object whose deletion is denied", async (t) => {
+  const { configMaps } = await openFaulty(t);
+  for (let i = 100; i < 200; i++) await configMaps.create(configMap(`c${i}`), context("ns"));
+  const admit = async ({ metadata }: KubernetesObject) => {
+    if (metadata.name === "c100") throw badRequest("it stays");
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  };
+  const write = context("ns", "", { admit, confirmList: async () => {} });
+  t.is((await refusal(t, configMaps.deleteCollection({ namespace: "ns" }, {}, write))).message, "it stays");
+  t.is((await configMaps.list({ namespace: "ns" })).items.length, 1);
 });

@@ -1,6 +1,6 @@
 /**
  * DELETECOLLECTION: deletes all that a list selects, ignoring objects that are already gone. Returns the
- * list. The first error stops it, and nothing is deleted after the response.
+ * list. The first error stops a client's request, and nothing is deleted after the response.
  */
 
 import { StatusError } from "@quorate/object";
@@ -8,6 +8,7 @@ import { Pacer } from "../pacer.ts";
 import type { DeleteOptions, ListOptions, ListResult, WriteContext } from "../resource-store.ts";
 import { afterTimeSlice } from "../time-slice.ts";
 import { deleteObject } from "./delete-object.ts";
+import { isRejection } from "./is-rejection.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 /** Bound: deletions at a time. */
@@ -24,9 +25,10 @@ export async function deleteCollection(
   const { confirmList } = context;
   await confirmList?.();
   let at = 0;
-  const failures: unknown[] = [];
+  let failure: { readonly error: unknown } | undefined;
+  let isStopped = false;
   const work = async (): Promise<void> => {
-    while (failures.length === 0) {
+    while (!isStopped) {
       const item = result.items[at++];
       if (!item) return;
       // A deletion that waits for nothing, as in a dry run, would block the event loop for all items.
@@ -44,11 +46,13 @@ export async function deleteCollection(
       } catch (error) {
         const status = error instanceof StatusError ? error.status : undefined;
         const isReplaced = confirmList && status?.reason === "Conflict";
-        if (status?.code !== 404 && !isReplaced) failures.push(error);
+        if (status?.code === 404 || isReplaced) continue;
+        failure ??= { error };
+        isStopped ||= !confirmList || !isRejection(error);
       }
     }
   };
   await Promise.all(Array.from({ length: WORKERS }, work));
-  if (failures.length > 0) throw failures[0];
+  if (failure) throw failure.error;
   return result;
 }
