@@ -1,6 +1,6 @@
 /** A request for a served resource, as a verb handler receives it. */
 import type { UserInfo } from "@quorate/auth";
-import { formatTime, type GroupVersionKind, type ResourceRef, timeout } from "@quorate/object";
+import { formatTime, type GroupVersionKind, type ResourceRef, writeTimedOut } from "@quorate/object";
 import type { ResourceStore, WriteContext } from "@quorate/registry";
 import {
   ConvertingTracking,
@@ -107,7 +107,7 @@ export class ResourceRequest {
       warn: (text) => exchange.warn(text),
       committed: (took) => exchange.timing.committed(took),
       requireTime: () => {
-        if (this.timeLeftMs <= 0) throw timeout("request did not complete within requested timeout");
+        if (this.timeLeftMs <= 0) throw writeTimedOut();
       },
     };
   }

@@ -203,6 +203,7 @@ export {
   unclassified,
   unsupportedMediaType,
   unsupportedPatchType,
+  writeTimedOut,
 } from "./statuses.ts";
 export { runSteps, type Steps } from "./steps.ts";
 export { stringEnd } from "./string-end.ts";

@@ -272,3 +272,8 @@ export function success(resource: ResourceRef, name: string, uid: string): Omit<
     details: detailsOf(resource, name, { uid }),
   };
 }
+
+/** 504 of a write whose time is up, or whose client has left. */
+export function writeTimedOut(): StatusError {
+  return timeout("request did not complete within requested timeout");
+}

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { CodedError, type Log, messageOf } from "@quorate/base";
-import { checkQualifiedName, timeout } from "@quorate/object";
+import { checkQualifiedName, writeTimedOut } from "@quorate/object";
 import type { ConfiguredWebhooks, WebhookClient } from "@quorate/webhook";
 import { callWebhook, WebhookCallError } from "@quorate/webhook";
 import PQueue from "p-queue";
@@ -176,9 +176,7 @@ export class WebhookCaller {
 
 /** Throws the 504 of a request whose time is up. */
 export function requireTime({ timeLeftMs }: AdmissionRequest): void {
-  if (timeLeftMs !== undefined && timeLeftMs() <= 0) {
-    throw timeout("request did not complete within requested timeout");
-  }
+  if (timeLeftMs !== undefined && timeLeftMs() <= 0) throw writeTimedOut();
 }
 
 function readResponse(webhook: string, read: () => ReviewResponse): ReviewResponse {

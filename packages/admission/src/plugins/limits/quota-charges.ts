@@ -8,6 +8,7 @@ import { formatTime, type KubernetesObject, StatusError, stringMapIn } from "@qu
 import type { ObjectStores, ResourceStore } from "@quorate/registry";
 import type { AdmissionRequest } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
+import { SERVER_WRITER } from "../server-writer.ts";
 
 interface Charge {
   readonly request: AdmissionRequest;
@@ -17,13 +18,7 @@ interface Charge {
   readonly reject: (error: unknown) => void;
 }
 
-const WRITER = {
-  subresource: "status",
-  userName: "system:apiserver",
-  userGroups: ["system:masters"],
-  dryRun: false,
-  manager: "kube-apiserver",
-} as const;
+const WRITER = { ...SERVER_WRITER, subresource: "status" } as const;
 
 /** One per server. */
 export class QuotaCharges {

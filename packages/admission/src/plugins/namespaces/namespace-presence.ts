@@ -8,6 +8,7 @@ import type { ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { SERVER_WRITER } from "../server-writer.ts";
 
 const NAMESPACES = { group: "", resource: "namespaces" };
 
@@ -38,8 +39,7 @@ export class NamespaceAutoProvision implements AdmissionPlugin {
     this.#schema
       .kindOf(this.#schema.findResourceOfKind("", "v1", "Namespace")!)
       .applyDefaults(object, { now });
-    const by = { userName: "system:apiserver", userGroups: ["system:masters"], manager: "kube-apiserver" };
-    const context = { ...by, namespace: "", subresource: "", dryRun: false, now } as const;
+    const context = { ...SERVER_WRITER, namespace: "", subresource: "", now } as const;
     try {
       await this.#stores.store("", "namespaces").create(object as KubernetesObject, context);
     } catch (error) {

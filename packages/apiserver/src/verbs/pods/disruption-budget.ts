@@ -14,6 +14,7 @@ import {
 import type { ObjectStores } from "@quorate/registry";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { updateStatusAsServer } from "../update-status-as-server.ts";
+import { setCondition } from "./set-condition.ts";
 
 /** Bound: evicted pods that a budget's controller has not confirmed yet. */
 const DISRUPTED_PODS_MAX = 2000;
@@ -64,21 +65,15 @@ export async function takeFromBudget(
   });
 }
 
-/** The condition keeps its place, and its time unless its status changes. */
 function markUsedUp(status: JsonObject, now: string): void {
-  const type = "DisruptionAllowed";
-  const conditions = [...objectsIn(status, "conditions")];
-  const index = conditions.findIndex((item) => item.type === type);
-  const former = conditions[index];
-  conditions[index < 0 ? conditions.length : index] = {
-    type,
+  setCondition(status, {
+    type: "DisruptionAllowed",
     status: "False",
     observedGeneration: status.observedGeneration,
-    lastTransitionTime: former?.status === "False" ? former.lastTransitionTime : now,
+    lastTransitionTime: now,
     reason: "InsufficientPods",
     message: "",
-  };
-  status.conditions = conditions;
+  });
 }
 
 function requireAllowance({ metadata, status }: KubernetesObject, hasCause: boolean): void {
