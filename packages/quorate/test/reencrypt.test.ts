@@ -43,3 +43,29 @@ test("every object is looked at, and written only where the store holds it in a 
     [...seen].sort((a, b) => a - b),
   );
 });
+
+test("a resource is found in any version of its group, also while an APIService is down", async (t) => {
+  const schema = { openAPIV3Schema: { type: "object" } };
+  for (const [plural, name] of Object.entries({ gadgets: "v1", widgets: "v1alpha1" })) {
+    const versions = [{ name, served: true, storage: true, schema }];
+    await client.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+      metadata: { name: `${plural}.example.com` },
+      spec: { group: "example.com", scope: "Cluster", names: { plural, kind: `A${plural}` }, versions },
+    });
+    await plane.until(
+      async () => (await client.request({ path: `/apis/example.com/${name}` })).status === 200,
+    );
+  }
+  const roots = async (...wanted: string[]) =>
+    (await storedResources(client, wanted, signal)).map(({ root }) => root);
+  t.deepEqual(await roots("*.example.com"), ["/apis/example.com/v1", "/apis/example.com/v1alpha1"]);
+
+  const service = { namespace: "default", name: "absent" };
+  await client.call("POST", "/apis/apiregistration.k8s.io/v1/apiservices", {
+    metadata: { name: "v1.away.example.com" },
+    spec: { group: "away.example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1, service },
+  });
+  await plane.until(async () => (await client.request({ path: "/apis" })).text.includes("away.example.com"));
+  t.deepEqual(await roots("secrets"), ["/api/v1"]);
+  t.true((await roots()).includes("/apis/apps/v1"));
+});

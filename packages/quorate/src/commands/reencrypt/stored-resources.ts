@@ -1,7 +1,8 @@
 /** The stored resources that match names in the syntax of an EncryptionConfiguration. */
 import { CodedError } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
-import { type JsonObject, listIn, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
+import { AGGREGATED_DISCOVERY } from "@quorate/client/find-resource";
+import { objectsIn, stringIn, stringsIn } from "@quorate/object";
 
 /** One resource, and where its objects are listed. */
 export interface StoredResource {
@@ -24,25 +25,8 @@ export async function storedResources(
   wanted: readonly string[],
   signal: AbortSignal,
 ): Promise<readonly StoredResource[]> {
-  const groups = objectsIn(await client.get("/apis", signal), "groups");
-  const versions = [
-    { group: "", root: "/api/v1" },
-    ...groups.map((group) => ({
-      group: stringIn(group, "name"),
-      root: `/apis/${stringIn(objectIn(group, "preferredVersion"), "groupVersion")}`,
-    })),
-  ];
-  const lists = await Promise.all(
-    versions.map(async ({ group, root }) => {
-      const found = objectsIn(await client.get(root, signal), "resources").filter(isRewritable);
-      return found.map((entry): StoredResource => {
-        const resource = stringIn(entry, "name");
-        return { root, resource, name: group === "" ? resource : `${resource}.${group}` };
-      });
-    }),
-  );
   // Events of both groups are the same objects.
-  const all = lists.flat().filter(({ name }) => name !== "events.events.k8s.io");
+  const all = (await discover(client, signal)).filter(({ name }) => name !== "events.events.k8s.io");
   if (wanted.length === 0) return all.filter(({ name }) => !EXPIRING.has(name));
   const unknown = wanted.find((pattern) => !all.some((one) => fits(one, pattern)));
   if (unknown !== undefined) {
@@ -52,10 +36,28 @@ export async function storedResources(
   return all.filter((one) => wanted.some((pattern) => fits(one, pattern)));
 }
 
-function isRewritable(entry: JsonObject): boolean {
-  const verbs = stringsIn(entry, "verbs");
-  const isWhole = !stringIn(entry, "name").includes("/") && listIn(entry, "verbs").length > 0;
-  return isWhole && verbs.includes("list") && verbs.includes("patch");
+/**
+ * Safety: every version of a group is searched. A resource that only an older version has would otherwise
+ * keep its old key, and be unreadable once that is removed.
+ */
+async function discover(client: ApiClient, signal: AbortSignal): Promise<StoredResource[]> {
+  const found = new Map<string, StoredResource>();
+  for (const place of ["/api", "/apis"]) {
+    // Aggregated discovery responds also while the server of an APIService does not.
+    for (const entry of objectsIn(await client.get(place, signal, AGGREGATED_DISCOVERY), "items")) {
+      const group = stringIn(entry.metadata, "name");
+      for (const version of objectsIn(entry, "versions")) {
+        const root = `${place}${group && `/${group}`}/${stringIn(version, "version")}`;
+        for (const one of objectsIn(version, "resources")) {
+          const resource = stringIn(one, "resource");
+          const name = group === "" ? resource : `${resource}.${group}`;
+          const isRewritable = ["list", "patch"].every((verb) => stringsIn(one, "verbs").includes(verb));
+          if (isRewritable && !found.has(name)) found.set(name, { root, resource, name });
+        }
+      }
+    }
+  }
+  return [...found.values()];
 }
 
 function fits({ name, root }: StoredResource, pattern: string): boolean {
