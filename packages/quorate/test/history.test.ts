@@ -111,3 +111,14 @@ test("of two writes within a second, the second is attributed to the owner of th
   t.deepEqual(managers(state(1, "True")), ["b"]);
   t.deepEqual(managers(state(2, "False")), ["user"]);
 });
+
+test("no change of a list is hidden by items with the same name, or by a new order", (t) => {
+  const mount = (name: string, subPath: string) => ({ name, subPath });
+  const [a, b, other] = [mount("v", "a"), mount("v", "b"), mount("w", "a")];
+  const paths = (before: (typeof a)[], after: (typeof a)[]) =>
+    changesOf({ list: before }, { list: after }).map(({ path }) => path);
+  t.deepEqual(paths([a, b], [mount("v", "c"), b]), ["list"]);
+  t.deepEqual(paths([a, b], [b]), ["list"]);
+  t.deepEqual(paths([b], [a, b]), ["list"]);
+  t.deepEqual(paths([a, other], [other, a]), ["list"]);
+});

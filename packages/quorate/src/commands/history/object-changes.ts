@@ -100,8 +100,10 @@ function compare(
     return;
   }
   const items = Array.isArray(before) && Array.isArray(after) ? itemsByName(before, after) : undefined;
-  if (items === undefined) out.push({ path, before, after });
-  else for (const [name, [was, is]] of items) compare(`${path}[${name}]`, was, is, out);
+  const known = out.length;
+  for (const [name, [was, is]] of items ?? []) compare(`${path}[${name}]`, was, is, out);
+  // Also a list whose items have only changed their order.
+  if (out.length === known) out.push({ path, before, after });
 }
 
 /** Undefined if the items have no unique key. */
@@ -109,12 +111,14 @@ function itemsByName(
   before: readonly JsonValue[],
   after: readonly JsonValue[],
 ): Map<string, [JsonValue | undefined, JsonValue | undefined]> | undefined {
-  const all = [...before, ...after];
-  const key = KEYS.find((one) => all.every((item) => isObject(item) && item[one] !== undefined));
+  const isKeyOf = (list: readonly JsonValue[], key: string) =>
+    list.every((item) => isObject(item) && item[key] !== undefined) &&
+    new Set(list.map((item) => String((item as JsonObject)[key]))).size === list.length;
+  const key = KEYS.find((one) => isKeyOf(before, one) && isKeyOf(after, one));
   if (key === undefined) return undefined;
   const out = new Map<string, [JsonValue | undefined, JsonValue | undefined]>();
   const nameOf = (item: JsonValue) => String((item as JsonObject)[key]);
   for (const item of before) out.set(nameOf(item), [item, undefined]);
   for (const item of after) out.set(nameOf(item), [out.get(nameOf(item))?.[0], item]);
-  return out.size === Math.max(before.length, after.length) || out.size <= all.length ? out : undefined;
+  return out;
 }
