@@ -243,3 +243,15 @@ test("keys whose lease had ended since a copy was broken off come back with it",
   t.true((await copyKeySpace(options)).isResumed);
   t.deepEqual(await contents(target), await contents(source));
 });
+
+test("a store is not copied onto itself", async (t) => {
+  const { source } = await stores(t);
+  await fill(source, 2);
+  const revision = await source.barrier();
+  for (const replace of [false, true]) {
+    await t.throwsAsync(copyKeySpace({ source, target: source, prefix: "", replace }), {
+      message: /the same store/,
+    });
+  }
+  t.deepEqual([await source.barrier(), await source.leases()], [revision, []]);
+});

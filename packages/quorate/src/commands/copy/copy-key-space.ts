@@ -2,6 +2,7 @@
  * Copies a key space from one store to another: keys, values and leases of one revision, in the order of
  * keys. An interrupted copy can be resumed; the target is compared with the source at the end.
  */
+import { randomBytes } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError, compareBytes, hasCode, SystemClock } from "@quorate/base";
 import type { KeyValue, Kv, Revision } from "@quorate/mvcc";
@@ -52,17 +53,19 @@ export interface CopyReport {
 const DELETE_KEYS = 1_000;
 /** Time for the target's API servers to see the marker and finish writing; later writes fail the check. */
 const SETTLE_MS = 500;
+const PROBE_SECONDS = 60;
 const NO_LEASE = { id: 0n, isNew: false };
 
 /**
- * Copies, then compares. Rejects before any write with TARGET_NOT_EMPTY or COPY_OF_ANOTHER; later with
- * COPY_SOURCE_COMPACTED or COPY_DIFFERS; or with COPY_DISTURBED or what the stores reject with, after which
- * the same call resumes the copy.
+ * Copies, then compares. Rejects before any write with BAD_FLAGS, TARGET_NOT_EMPTY or COPY_OF_ANOTHER; later
+ * with COPY_SOURCE_COMPACTED or COPY_DIFFERS; or with COPY_DISTURBED or what the stores reject with, after
+ * which the same call resumes the copy.
  */
 export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   const { source, target, prefix, replace } = options;
   const { header } = await source.range({ ...rangeOf(prefix), limit: 1, countOnly: true });
   const sourceCluster = header.clusterId.toString(16);
+  await checkDistinct(source, target, header.clusterId);
   const found = replace ? await overrideMark(target) : await findOwnMark(target, sourceCluster, prefix);
   const isResumed = found.mark !== undefined;
   const mark: CopyMark = found.mark ?? {
@@ -99,6 +102,21 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   } finally {
     leases.close();
   }
+}
+
+/**
+ * Safety: `--replace` would delete the source's keys under its clients. Equal cluster IDs prove nothing,
+ * since stores with default flags all have the same; a new lease that both know does.
+ */
+async function checkDistinct(source: Kv, target: Kv, clusterId: bigint): Promise<void> {
+  const { header } = await target.range({ key: MARK_KEY, countOnly: true });
+  if (header.clusterId !== clusterId) return;
+  const id = (randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
+  await target.leaseGrant({ id, ttlSeconds: PROBE_SECONDS });
+  const { ttlSeconds } = await source.leaseTimeToLive(id, false).finally(() => target.leaseRevoke(id));
+  if (ttlSeconds < 0) return;
+  const text = "--etcd-servers and --endpoints are the same store: give the address of the other one";
+  throw new CodedError("BAD_FLAGS", text);
 }
 
 /** Safety: an earlier mark is overwritten, not deleted, or controllers would run on half a cluster. */
