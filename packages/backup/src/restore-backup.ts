@@ -7,8 +7,9 @@
  * the old one.
  */
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { CodedError, hasCode } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
 import { syncFolder } from "@quorate/host/write-file-atomically";
@@ -67,12 +68,17 @@ export interface Restored {
 /** Where the log of a new cluster begins; as for one that starts empty. */
 const START = { index: 1, term: 1 };
 
+/** What a new volume has, and the scratch folders of a restore. */
+const NO_DATA: ReadonlySet<string> = new Set(["lost+found", ".restoring", ".replaying"]);
+/** Safety: in this order, a member refuses to start on any part of them. */
+const PARTS = ["state", "log", "member.json"];
+
 async function checkFree(path: string): Promise<void> {
   const names = await readdir(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];
     throw error;
   });
-  if (names.length > 0) {
+  if (names.some((name) => !NO_DATA.has(name))) {
     throw new CodedError(
       "DIRECTORY_NOT_EMPTY",
       `${path} is not empty: move it away, or choose another --data-dir`,
@@ -100,6 +106,14 @@ function ownOf(members: readonly MemberAttributes[], target: RestoreTarget): Mem
 
 function temporaryOf(dataDir: string): string {
   return `${resolve(dataDir)}.restoring`;
+}
+
+/**
+ * A folder for work in progress on the disk of `dataDir`. It is inside one that exists, which may be a mount
+ * point, a link, or below a folder that is not writable.
+ */
+export function scratchFolderOf(dataDir: string, work: "restoring" | "replaying"): string {
+  return existsSync(dataDir) ? resolve(dataDir, `.${work}`) : `${resolve(dataDir)}.${work}`;
 }
 
 /** Throws what `restoreMember` would for this target, before any long work. */
@@ -137,19 +151,33 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
   return restoreMember(await fileSource(options.file, options), options);
 }
 
-/** `buildMember` and `installMember`. */
+/** `buildMember` and `installMember`; a directory that exists is filled instead of replaced. */
 export async function restoreMember(source: RestoreSource, target: RestoreTarget): Promise<Restored> {
-  const restored = await buildMember(source, target);
-  await installMember(target.dataDir);
+  const { dataDir } = target;
+  const temporary = scratchFolderOf(dataDir, "restoring");
+  const restored = await buildMember(source, target, temporary);
+  await (temporary === temporaryOf(dataDir) ? installMember(dataDir) : moveParts(temporary, dataDir));
   return restored;
 }
 
-/** Builds the directory beside the target, replacing what an interrupted restore has left there. */
-export async function buildMember(source: RestoreSource, target: RestoreTarget): Promise<Restored> {
+async function moveParts(temporary: string, dataDir: string): Promise<void> {
+  await checkFree(dataDir);
+  for (const name of PARTS) {
+    await rename(join(temporary, name), join(dataDir, name));
+    await syncFolder(dataDir);
+  }
+  await rm(temporary, { recursive: true });
+}
+
+/** Builds the directory, by default beside the target, replacing what an interrupted restore has left. */
+export async function buildMember(
+  source: RestoreSource,
+  target: RestoreTarget,
+  temporary = temporaryOf(target.dataDir),
+): Promise<Restored> {
   const members = membersOf(target, source.identity);
   const own = ownOf(members, target);
   const clusterId = clusterIdOf(members.map(({ id }) => id));
-  const temporary = temporaryOf(target.dataDir);
   await rm(temporary, { recursive: true, force: true });
   await mkdir(dirname(temporary), { recursive: true, mode: 0o700 });
   try {

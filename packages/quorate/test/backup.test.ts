@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -198,6 +198,22 @@ test("a restore never goes into a directory that holds something", async (t) => 
   await t.throwsAsync(restoreBackup({ ...target!, dataDir: `${target!.dataDir}-2`, name: "other" }), {
     code: "INVALID_INITIAL_CLUSTER",
   });
+});
+
+test("a directory that exists is filled and not replaced, since it may be a link or a volume", async (t) => {
+  const file = await fixture(t, "etcd-3.7.4-snapshot.db.gz");
+  const [target] = await targets(t, file, 1);
+  const volume = `${target!.dataDir}-volume`;
+  await mkdir(volume);
+  await symlink(volume, target!.dataDir);
+  await restoreBackup(target!);
+  t.deepEqual((await readdir(volume)).sort(), ["log", "member.json", "state"]);
+  await rm(volume, { recursive: true });
+  for (const name of ["lost+found", ".restoring/log"]) await mkdir(join(volume, name), { recursive: true });
+  await restoreBackup(target!);
+  t.deepEqual((await readdir(volume)).sort(), ["log", "lost+found", "member.json", "state"]);
+  await backUpSurvivor(volume, `${file}.again`);
+  t.like(await inspectBackup(`${file}.again`), { keys: 2 });
 });
 
 test("the survivors of a lost majority are told apart, and the best one loses nothing", async (t) => {

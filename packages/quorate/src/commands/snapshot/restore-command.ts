@@ -76,7 +76,7 @@ async function planLocal(folder: string, flags: RestoreFlags): Promise<Plan> {
 }
 
 async function planMember(dataDir: string, flags: RestoreFlags): Promise<Plan> {
-  const { checkTarget, restoreMember } = await import("@quorate/backup/restore-backup");
+  const { checkTarget, restoreMember, scratchFolderOf } = await import("@quorate/backup/restore-backup");
   const { name, initialClusterToken } = flags;
   const initialCluster = flags.initialCluster ?? `${name}=${flags.initialAdvertisePeerUrls}`;
   const target = { dataDir, name, initialCluster, initialClusterToken };
@@ -88,7 +88,7 @@ async function planMember(dataDir: string, flags: RestoreFlags): Promise<Plan> {
         `${clusterId.toString(16)} in ${dataDir}: it goes on from revision ${revision}.`,
     );
   };
-  return { scratch: `${resolve(dataDir)}.replaying`, run };
+  return { scratch: scratchFolderOf(dataDir, "replaying"), run };
 }
 
 async function planOf(flags: RestoreFlags): Promise<Plan> {
