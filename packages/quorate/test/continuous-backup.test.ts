@@ -287,6 +287,7 @@ test.serial(
     await (await open(t, settings[0]!)).uploaded();
     await t.throwsAsync(keysAt(url, { time }), { code: "NOT_IN_BACKUP", message: /could not upload/ });
     t.is((await keysAt(url, {})).length, 52);
+    t.is((await readKeysFromBackup({ url }, { prefix: "", deletedSince: 0 })).kvs.length, 52);
     t.like(await listBackup({ url }), { spans: { length: 2 }, problems: [] });
   },
 );
@@ -321,12 +322,18 @@ test.serial("an encrypted backup shows no value and needs its key", async (t) =>
   const [keyFile, other] = [join(folder, "key"), join(folder, "other")];
   await writeFile(keyFile, `\ufeff${Buffer.alloc(32, 1).toString("base64")}\r\n`);
   await writeFile(other, Buffer.alloc(32, 2).toString("hex"));
-  const { url, leader } = await cluster(t, 1, { keyFile });
+  const { url, leader, settings } = await cluster(t, 1, { keyFile });
   await leader.put("secret", "hunter2");
   await leader.stop();
   for (const file of await filesOf(url, "changes")) t.false((await readFile(file)).includes("hunter2"));
   t.deepEqual(await keysAt(url, {}, keyFile), ["secret"]);
   for (const wrong of [undefined, other]) await t.throwsAsync(keysAt(url, {}, wrong), { code: "BACKUP_KEY" });
+  const rotated = await open(t, { ...settings[0]!, backup: { ...settings[0]!.backup!, keyFile: other } });
+  await rotated.uploaded();
+  await rotated.kv.deleteRange({ key: bytes("secret") });
+  await rotated.stop();
+  const { deleted } = await readKeysFromBackup({ url, keyFile: other }, { prefix: "", deletedSince: 0 });
+  t.is(deleted.length, 1);
   await writeFile(other, "a password of exactly 32 letters");
   await t.throwsAsync(keysAt(url, {}, other), { code: "BAD_FLAGS" });
 });

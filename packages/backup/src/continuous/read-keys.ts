@@ -14,8 +14,8 @@ export interface KeysRequest extends Moment {
   /** Empty: all keys. */
   readonly prefix: string;
   /**
-   * Deletions from this time on are all found, as far as the timeline reaches back (0: all of it). Absent:
-   * those in the last snapshot's history and after it.
+   * Deletions from this time on are all found, as far as the timeline reaches back without a gap (0: all of
+   * that). Absent: those in the last snapshot's history and after it.
    */
   readonly deletedSince?: number;
   /** Fills `versions`. Bound: all of them are held in memory, so the prefix should be narrow. */

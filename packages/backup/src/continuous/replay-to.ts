@@ -15,7 +15,7 @@ export interface ReplayOptions {
   /** A scratch folder, which is replaced. */
   readonly folder: string;
   readonly progress?: Progress;
-  /** Begins at a snapshot from before this time if there is one, else at the oldest. */
+  /** Begins at a snapshot from before this time, else at the oldest; but after the last gap. */
   readonly since?: number;
   /** Called once the snapshot is loaded; what it returns is called after each entry. */
   readonly observe?: (state: ReplayedState) => Promise<(entry: TimedEntry) => void>;
@@ -28,16 +28,18 @@ export interface Replayed {
   readonly time: number;
 }
 
-function snapshotFor(timeline: Timeline, { time, revision }: Moment, since = Infinity): SnapshotInfo {
-  const { snapshots, problems, name } = timeline;
+function snapshotsBefore({ snapshots }: Timeline, { time, revision }: Moment): SnapshotInfo[] {
   // A snapshot at the revision itself may have later changes of leases and users.
-  const usable = snapshots.filter(
-    (one) => one.time <= (time ?? Infinity) && one.revision < (revision ?? Infinity),
-  );
+  return snapshots.filter((one) => one.time <= (time ?? Infinity) && one.revision < (revision ?? Infinity));
+}
+
+function snapshotFor(timeline: Timeline, moment: Moment, since = Infinity): SnapshotInfo {
+  const { snapshots, problems, name } = timeline;
+  const usable = snapshotsBefore(timeline, moment);
   const found =
     usable.findLast((one) => one.time <= since) ??
     usable[0] ??
-    snapshots.find((one) => one.revision === revision);
+    snapshots.find((one) => one.revision === moment.revision);
   if (found) return found;
   throw new CodedError("BACKUP_MISSING", problems.join("; ") || `the timeline ${name} has no snapshot`);
 }
@@ -61,6 +63,11 @@ export async function replayTo(
   };
   let snapshot = snapshotFor(timeline, moment, options.since);
   let chain = await chainFrom(snapshot);
+  while (options.since !== undefined && chain.hole?.code === "NOT_IN_BACKUP") {
+    const next = snapshotsBefore(timeline, moment).find(({ index }) => index > chain.index);
+    if (!next) break;
+    [snapshot, chain] = [next, await chainFrom(next)];
+  }
   const exact = timeline.snapshots.find((one) => one.revision === revision);
   if (exact && chain.hole?.code === "NOT_IN_BACKUP") [snapshot, chain] = [exact, await chainFrom(exact)];
   if (isLatest && chain.hole) throw chain.hole;
