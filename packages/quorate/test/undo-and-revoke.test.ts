@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { ApiClient } from "@quorate/client/api-client";
 import { findCluster } from "@quorate/client/find-cluster";
+import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
 import { runUndo } from "../src/commands/undo/run-undo.ts";
 import { listCertificates, recordIssued, revoke, unrevoke } from "../src/commands/user/user-certificates.ts";
@@ -105,6 +106,50 @@ test("claims get their retained volumes, Jobs new selectors, Services free addre
   t.regex(output, /job\/a created/);
   const { spec } = await admin.get("/api/v1/persistentvolumes/a");
   t.deepEqual((spec as { claimRef: unknown }).claimRef, { namespace: "shop", name: "a" });
+});
+
+test("what a Pod controls is left out with the Pod", async (t) => {
+  const at = "/api/v1/namespaces/default";
+  const create = async (path: string, spec: object, owner?: KubernetesObject) => {
+    const { apiVersion, kind, metadata } = owner ?? {};
+    const ownerReferences = owner && [{ apiVersion, kind, name: "a", uid: metadata?.uid, controller: true }];
+    return admin.call("POST", `${at}/${path}`, { metadata: { name: "a", ownerReferences }, spec });
+  };
+  await plane.until(async () => (await statusOf(`${at}/serviceaccounts/default`)) === 200);
+  const owner = await create("configmaps", {});
+  const pod = await create("pods", { containers: [{ name: "a", image: "a" }] }, owner);
+  const resources = { requests: { storage: "1Gi" } };
+  const claim = await create("persistentvolumeclaims", { accessModes: ["ReadWriteOnce"], resources }, pod);
+  await admin.call("PUT", `${at}/persistentvolumeclaims/a`, {
+    ...claim,
+    metadata: { ...claim.metadata, finalizers: [] },
+  });
+  const toRevision = Number(
+    (await admin.call("GET", `${at}/persistentvolumeclaims/a`)).metadata.resourceVersion,
+  );
+  await remove(`${MAPS}/a`, `${at}/persistentvolumeclaims/a`);
+  t.regex(await undo("cm/a", { toRevision }), /skip +1 persistentvolumeclaims/);
+  t.is(await statusOf(`${at}/persistentvolumeclaims/a`), 404);
+});
+
+test("undo says what it can't bring back: a Pod's spec, and what a deletion had already taken", async (t) => {
+  const pods = "/api/v1/namespaces/default/pods";
+  await plane.until(
+    async () => (await statusOf("/api/v1/namespaces/default/serviceaccounts/default")) === 200,
+  );
+  const spec = { containers: [{ name: "b", image: "old" }] };
+  const pod = await admin.call("POST", pods, { metadata: { name: "b", finalizers: ["a.io/b"] }, spec });
+  const asOf = ({ metadata }: KubernetesObject) => ({ toRevision: Number(metadata.resourceVersion) });
+  const changed = await admin.call(
+    "PUT",
+    `${pods}/b`,
+    JSON.parse(JSON.stringify(pod).replace('"old"', '"new"')),
+  );
+  t.regex(await undo("pod/b", asOf(pod)), /pod\/b keeps its spec.*spec\.containers\[b\]\.image/);
+  const leaving = await admin.call("DELETE", `${pods}/b`);
+  await admin.call("PUT", `${pods}/b`, { ...leaving, metadata: { ...leaving.metadata, finalizers: [] } });
+  t.regex(await undo("pod/b", { ...asOf(leaving), dryRun: true }), /pod\/b was already being deleted/);
+  t.notRegex(await undo("pod/b", { ...asOf(changed), dryRun: true }), /already being deleted/);
 });
 
 test("a revoked certificate loses its watches and is rejected until it is unrevoked", async (t) => {

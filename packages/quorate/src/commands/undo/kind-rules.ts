@@ -19,6 +19,8 @@ export const TRANSIENT: ReadonlySet<string> = new Set([
   ...["events", "events.events.k8s.io", "leases.coordination.k8s.io", "ipaddresses.networking.k8s.io"],
   ...["podcertificaterequests.certificates.k8s.io", "volumeattachments.storage.k8s.io"],
 ]);
+/** The reason to skip an object that comes back by itself. */
+export const RENEWED = "their controllers create new ones";
 /** What others need comes first; what could reject or delay the other writes comes last. */
 const FIRST = [
   ...[CRDS, "namespaces", "priorityclasses", "runtimeclasses", "storageclasses", "persistentvolumes"],
@@ -55,20 +57,19 @@ function isFinished({ status }: KubernetesObject): boolean {
 export function reasonToSkip({ resource, object }: Item): string | undefined {
   const { name, labels = {}, annotations = {}, deletionTimestamp } = object.metadata;
   const isManaged = /^(v1|apps\/v1|batch\/v1)$/.test(controllerOf(object)?.apiVersion ?? "");
-  const renewed = "their controllers create new ones";
   if (deletionTimestamp) return "they were already being deleted";
   switch (resourceName(resource)) {
     case "pods":
-      if (isManaged || "kubernetes.io/config.mirror" in annotations) return renewed;
+      if (isManaged || "kubernetes.io/config.mirror" in annotations) return RENEWED;
       return isFinished(object) ? "they had finished, and would run again" : undefined;
     case "jobs.batch":
     case "endpointslices.discovery.k8s.io":
     case "resourceclaims.resource.k8s.io":
-      return isManaged ? renewed : undefined;
+      return isManaged ? RENEWED : undefined;
     case "endpoints":
-      return "endpoints.kubernetes.io/managed-by" in labels ? renewed : undefined;
+      return "endpoints.kubernetes.io/managed-by" in labels ? RENEWED : undefined;
     case "configmaps":
-      return name === "kube-root-ca.crt" ? renewed : undefined;
+      return name === "kube-root-ca.crt" ? RENEWED : undefined;
     default:
       return undefined;
   }

@@ -6,7 +6,7 @@ import { CodedError } from "@quorate/base";
 import { type JsonObject, type KubernetesObject, objectIn, stringIn } from "@quorate/object";
 import { changesOf } from "../history/object-changes.ts";
 import type { FoundObjects } from "./find-objects.ts";
-import { controllerOf, reasonToSkip, recreated, reverted } from "./kind-rules.ts";
+import { controllerOf, RENEWED, reasonToSkip, recreated, reverted } from "./kind-rules.ts";
 import { type Item, MANAGER, nameOf, pathOf, resourceName, type UndoApi } from "./undo-api.ts";
 
 /** One object's part of a plan. `mend` sets only owner references and managedFields. */
@@ -23,6 +23,8 @@ export interface Plan {
   readonly steps: Step[];
   /** The number of objects that are left out, by resource and reason. */
   readonly skipped: Map<string, number>;
+  /** What the user may expect of it, and will not get. */
+  readonly warnings: string[];
   /** Current uids by past uid; undefined for an owner that is gone. Creations add to it. */
   readonly uids: Map<string, string | undefined>;
 }
@@ -33,14 +35,24 @@ export async function makePlan(
   { items, roots }: FoundObjects,
   reverts: (item: Item, current: KubernetesObject) => boolean,
 ): Promise<Plan> {
-  const plan: Plan = { steps: [], skipped: new Map(), uids: new Map() };
+  const plan: Plan = { steps: [], skipped: new Map(), warnings: [], uids: new Map() };
   const planned = new Set(items.map(({ object }) => object.metadata.uid));
   const isRenewed = (uid: string) => planned.has(uid) && plan.uids.get(uid) !== uid;
+  const reasons = new Map<string | undefined, string>();
   for (const item of items) {
     const { object: past, resource } = item;
     const { uid = "", ownerReferences = [] } = past.metadata;
-    const reason = roots.includes(item) ? undefined : reasonToSkip(item);
+    const isRoot = roots.includes(item);
+    if (isRoot && past.metadata.deletionTimestamp) {
+      const fix =
+        "for what was gone by then give an earlier --to-time, with --from if the history is too short";
+      plan.warnings.push(`${nameOf(item)} was already being deleted at that moment: ${fix}.`);
+    }
+    // Compat: an ephemeral volume's claim without its Pod would block the next Pod of that name.
+    const inherited = reasons.get(controllerOf(past)?.uid) === RENEWED ? RENEWED : undefined;
+    const reason = isRoot ? undefined : (reasonToSkip(item) ?? inherited);
     if (reason) {
+      reasons.set(uid, reason);
       const key = `${resourceName(resource)}: ${reason}`;
       plan.skipped.set(key, (plan.skipped.get(key) ?? 0) + 1);
       plan.uids.set(uid, undefined);
@@ -69,9 +81,14 @@ export async function makePlan(
     }
     plan.uids.set(uid, current.metadata.uid);
     const object = reverted(item, current);
-    const changes = reverts(item, current)
-      ? changesOf(current as unknown as JsonObject, object as unknown as JsonObject)
-      : [];
+    const changesFrom = (before: unknown, after: unknown) =>
+      reverts(item, current) ? changesOf(before as JsonObject, after as JsonObject) : [];
+    const changes = changesFrom(current, object);
+    const kept = current.metadata.uid === uid ? changesFrom({ spec: past.spec }, { spec: object.spec }) : [];
+    if (kept.length > 0) {
+      const paths = kept.map(({ path }) => path).join(", ");
+      plan.warnings.push(`${nameOf(item)} keeps its spec, which undo does not revert: ${paths}.`);
+    }
     const isUnfinished = current.metadata.managedFields?.some(({ manager }) => manager === MANAGER);
     const owners = current.metadata.ownerReferences ?? [];
     const isAdopted = controllerOf(current) && controllerOf(current)?.name !== controllerOf(past)?.name;

@@ -58,8 +58,8 @@ async function undo(api: UndoApi, past: Past, target: Target, request: UndoReque
   const revision = given ?? revisionBeforeDeletion(await past.changes(target), target);
   if (revision === undefined) {
     const source = request.from ? "backup" : "history";
-    const older = request.from ? "" : "for an older one give --from, and ";
-    const fix = `${older}to revert a change give --to-time`;
+    const older = request.from ? "for one before a gap in it, or" : "for an older one give --from, and";
+    const fix = `${older} to revert a change give --to-time`;
     throw new CodedError("NO_HISTORY", `the ${source} has no deletion of ${what}: ${fix}`);
   }
   // Custom resources can be read only while their CRD exists, so missing CRDs take a round of their own.
@@ -77,6 +77,7 @@ async function undo(api: UndoApi, past: Past, target: Target, request: UndoReque
       );
     };
     const plan = await makePlan(api, found, reverts);
+    for (const warning of plan.warnings) print(warning);
     if (plan.steps.length === 0) return print(hasWritten ? "Done." : `Nothing to undo for ${what}.`);
     await checkPlan(api, plan);
     const crds = plan.steps.filter((one) => one.action === "create" && resourceName(one.resource) === CRDS);
