@@ -419,3 +419,28 @@ for (const plain of [false, true]) {
     t.false(b.events.includes(`lost ${A}`), "its new connection has taken the place of the old one");
   });
 }
+
+for (const [change, known] of [
+  ["joined", []],
+  ["moved", [{ id: A, urls: ["http://127.0.0.1:1"] }]],
+] as const) {
+  test(`a member responds to one that ${change} while it was away, until that is removed`, async (t) => {
+    const [a, b] = [await openMember(t, A, { plain: true }), await openMember(t, B, { plain: true })];
+    const members = [{ id: A, name: "a", peerUrls: [a.url], clientUrls: [] }];
+    a.handlers.describe = () => ({ clusterId: 7n, members });
+    b.transport.setPeers(known);
+    a.transport.setPeers([{ id: B, urls: [b.url] }]);
+    const response: PeerMessage = { kind: "refused", session: 5, sequence: 6 };
+    await sendUntil(b, A, [response], () => a.received.length > 0);
+    for (const peers of [known, [{ id: A, urls: [a.url] }]]) {
+      b.transport.setPeers(peers);
+      const count = a.received.length;
+      t.true(b.transport.send(A, [response]));
+      await a.until(() => a.received.length > count);
+    }
+    t.false(b.events.includes(`lost ${A}`), "the connection lasts while it catches up");
+    b.handlers.isRemoved = (member) => member === A;
+    b.transport.setPeers([]);
+    t.false(b.transport.isConnected(A));
+  });
+}

@@ -21,12 +21,14 @@ export interface MemberAttributes {
 /** Compat: an arbiter is encoded as a client URL, which earlier releases store and replicate unchanged. */
 const ARBITER_URL = "arbiter://";
 
-function writeStrings(w: ByteWriter, texts: readonly string[]): void {
+/** Writes a list of strings. */
+export function writeStrings(w: ByteWriter, texts: readonly string[]): void {
   w.uint32(texts.length);
   for (const text of texts) w.text(text);
 }
 
-function readStrings(r: ByteReader): readonly string[] {
+/** Reads a list of strings. */
+export function readStrings(r: ByteReader): readonly string[] {
   const texts: string[] = [];
   for (let left = r.count(4); left > 0; left--) texts.push(r.text());
   return texts;

@@ -59,7 +59,7 @@ export class PeerChannel {
 
   #openPriority(): PeerLink {
     const ignore = (): void => {};
-    const hello = { ...this.#options.hello, purpose: "priority" } as const;
+    const hello = () => ({ ...this.#options.hello(), purpose: "priority" }) as const;
     // Without it everything takes the main connection, which reports what is wrong with the peer.
     return new PeerLink([this.main.url!], {
       ...this.#options,

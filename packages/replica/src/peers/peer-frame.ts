@@ -8,6 +8,7 @@ import { CodedError } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
 import { ByteReader } from "../codec/byte-reader.ts";
 import { ByteWriter } from "../codec/byte-writer.ts";
+import { readStrings, writeStrings } from "../members/member-attributes.ts";
 import type { PeerRejection } from "./peer-transport.ts";
 
 /** Members with different protocol versions reject each other. */
@@ -55,6 +56,8 @@ export interface Hello {
   readonly purpose: "messages" | "snapshot" | "control" | "priority";
   /** The ID of the sender's data directory; 0n if it has none. */
   readonly directoryId: bigint;
+  /** The sender's, for a receiver whose membership is behind. Compat: earlier releases send and read none. */
+  readonly peerUrls?: readonly string[];
 }
 
 const PURPOSES: readonly Hello["purpose"][] = ["messages", "snapshot", "control", "priority"];
@@ -94,13 +97,15 @@ export function encodeHello(hello: Hello): Buffer {
     w.id(hello.to);
     w.name(PURPOSES, hello.purpose);
     w.id(hello.directoryId);
+    if (hello.peerUrls) writeStrings(w, hello.peerUrls);
   });
 }
 
 /** Reads a hello; throws MALFORMED_FRAME on anything else. */
 export function readHello(r: ByteReader): Hello {
   const [protocol, clusterId, from, to] = [r.uint32(), r.id(), r.id(), r.id()];
-  return { protocol, clusterId, from, to, purpose: r.name(PURPOSES), directoryId: r.id() };
+  const hello = { protocol, clusterId, from, to, purpose: r.name(PURPOSES), directoryId: r.id() };
+  return r.done ? hello : { ...hello, peerUrls: readStrings(r) };
 }
 
 const OFFERS_PRIORITY = 1;

@@ -78,6 +78,11 @@ export class PeerInbound {
     return this.#hello?.purpose === "messages" ? this.#hello.from : undefined;
   }
 
+  /** Where the sender says that it is reached. */
+  get peerUrls(): readonly string[] {
+    return this.#hello?.peerUrls ?? [];
+  }
+
   destroy(): void {
     this.#socket.destroy();
   }

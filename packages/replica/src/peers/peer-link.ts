@@ -42,8 +42,8 @@ const CONGESTED_MS = 2000;
 
 /** Connection settings and callbacks. */
 export interface PeerLinkOptions {
-  readonly hello: Hello;
-  /** Called for each attempt. */
+  /** Called for each attempt, like `tls`. */
+  readonly hello: () => Hello;
   readonly tls: () => PeerTls | undefined;
   readonly network: HostNetwork;
   readonly clock: Clock;
@@ -93,6 +93,7 @@ export class PeerLink {
   readonly #options: PeerLinkOptions;
   #urls: readonly string[];
   #nextUrl = 0;
+  #url: string | undefined;
   #socket: Socket | undefined;
   /** Closed by `wake`, so its end says nothing about the peer. */
   #abandoned: Socket | undefined;
@@ -138,15 +139,16 @@ export class PeerLink {
 
   /** The URL of the last attempt. */
   get url(): string | undefined {
-    return this.#urls.at((this.#nextUrl - 1) % this.#urls.length);
+    return this.#url;
   }
 
+  /** A connection to one of the new URLs is kept. */
   setUrls(urls: readonly string[]): void {
     if (urls.join() === this.#urls.join()) return;
     this.#urls = urls;
     this.#nextUrl = 0;
     if (!this.#connected) this.wake();
-    else this.#socket?.destroy();
+    else if (!urls.includes(this.#url!)) this.#socket?.destroy();
   }
 
   /**
@@ -196,6 +198,7 @@ export class PeerLink {
   #connect(): void {
     this.#retry = undefined;
     const url = this.#urls[this.#nextUrl++ % Math.max(1, this.#urls.length)];
+    this.#url = url;
     if (url === undefined) return;
     const { clock, network, silenceMs } = this.#options;
     let socket: Socket;
@@ -207,7 +210,7 @@ export class PeerLink {
         this.#options.tls(),
         () => {
           this.#helloAt = clock.now();
-          socket.write(encodeHello(this.#options.hello));
+          socket.write(encodeHello(this.#options.hello()));
         },
         { ...network, lookup: deadline.timed(network.lookup) },
       );

@@ -2,6 +2,9 @@
  * The PeerTransport over mTLS (or plain TCP if the operator chose it): one outgoing connection to each peer
  * for messages (two on a slow link, see `peer-channel.ts`), one more for each snapshot. A connection of
  * either direction that breaks is reported at once (ADR 0010).
+ *
+ * A member that is connected to this one is also reached at the URLs of its `hello`. The leader may have
+ * joined or moved while this member was away, and sends the entries that say so only once it gets a response.
  */
 import type { Server, Socket } from "node:net";
 import { type Clock, CodedError, type Random } from "@quorate/base";
@@ -51,6 +54,7 @@ export class SocketPeerTransport implements PeerTransport {
   readonly #snapshots = new Map<string, IncomingSnapshot>();
   readonly #traffic = new PeerTraffic();
   readonly #network: HostNetwork;
+  #peers: readonly Peer[] = [];
   #servers: Server[] = [];
   #tls: PeerTls | undefined;
   #handlers: PeerHandlers | undefined;
@@ -94,21 +98,11 @@ export class SocketPeerTransport implements PeerTransport {
   }
 
   setPeers(peers: readonly Peer[]): void {
-    if (this.#closed) return;
-    const wanted = new Set(peers.map((peer) => peer.id));
-    for (const [id, link] of this.#links) {
-      if (wanted.has(id)) continue;
-      link.close();
-      this.#links.delete(id);
-    }
+    this.#peers = peers;
+    this.#updateLinks();
     // A removed member learns of its removal when it reconnects.
     for (const inbound of this.#inbound) {
       if (inbound.from !== undefined && this.#handlers?.isRemoved(inbound.from)) inbound.destroy();
-    }
-    for (const peer of peers) {
-      const link = this.#links.get(peer.id);
-      if (link) link.main.setUrls(peer.urls);
-      else this.#links.set(peer.id, this.#openLink(peer));
     }
   }
 
@@ -172,7 +166,8 @@ export class SocketPeerTransport implements PeerTransport {
 
   #hello(to: MemberId, purpose: Hello["purpose"]): Hello {
     const { self, clusterId, directoryId = 0n } = this.#options;
-    return { protocol: PEER_PROTOCOL_VERSION, clusterId, from: self, to, purpose, directoryId };
+    const peerUrls = this.#handlers?.describe().members.find(({ id }) => id === self)?.peerUrls;
+    return { protocol: PEER_PROTOCOL_VERSION, clusterId, from: self, to, purpose, directoryId, peerUrls };
   }
 
   /** Resolves with the current TLS settings, changed or not: each listener and link must see a change. */
@@ -182,10 +177,30 @@ export class SocketPeerTransport implements PeerTransport {
     return this.#tls;
   }
 
+  #updateLinks(): void {
+    if (this.#closed) return;
+    const wanted = new Map(this.#peers.map(({ id, urls }) => [id, urls]));
+    for (const { messagesFrom: id, peerUrls } of this.#inbound) {
+      if (id === undefined || peerUrls.length === 0 || this.#handlers?.isRemoved(id)) continue;
+      // The membership's come first: it may be the sender that is behind.
+      wanted.set(id, [...new Set([...(wanted.get(id) ?? []), ...peerUrls])]);
+    }
+    for (const [id, link] of this.#links) {
+      if (wanted.has(id)) continue;
+      link.close();
+      this.#links.delete(id);
+    }
+    for (const [id, urls] of wanted) {
+      const link = this.#links.get(id);
+      if (link) link.main.setUrls(urls);
+      else this.#links.set(id, this.#openLink({ id, urls }));
+    }
+  }
+
   #openLink(peer: Peer): PeerChannel {
     const { clock, random, silenceMs = SILENCE_MS } = this.#options;
     return new PeerChannel(peer.urls, {
-      hello: this.#hello(peer.id, "messages"),
+      hello: () => this.#hello(peer.id, "messages"),
       tls: () => {
         // If they have changed by now, the next attempt uses them.
         void this.reloadTls();
@@ -249,6 +264,7 @@ export class SocketPeerTransport implements PeerTransport {
       closed: (hello) => {
         this.#inbound.delete(inbound);
         if (hello?.purpose !== "messages" || this.#closed) return;
+        this.#updateLinks();
         // A connection that a newer one has replaced is not reported as lost.
         if (![...this.#inbound].some((other) => other.messagesFrom === hello.from)) handlers.lost(hello.from);
       },
@@ -262,6 +278,7 @@ export class SocketPeerTransport implements PeerTransport {
     if (inbound.messagesFrom !== undefined) {
       for (const other of this.#inbound)
         if (other !== inbound && other.messagesFrom === from) other.destroy();
+      this.#updateLinks();
     }
     this.#links.get(from)?.main.wake();
   }
