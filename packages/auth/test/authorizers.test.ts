@@ -47,11 +47,14 @@ function open(t: ExecutionContext, authorizers: readonly AuthorizerSettings[], p
   const clock = new ManualClock();
   const { meter, counts } = countingMeter();
   const settings = { authorizers, policies: readAbacPolicies(policies) };
-  const opened = openAuthorization(settings, { clock, log: silent, meter, serverId: "", rbac, node });
+  const logged: string[] = [];
+  const log = (_level: string, message: string) => void logged.push(message);
+  const opened = openAuthorization(settings, { clock, log, meter, serverId: "", rbac, node });
   t.teardown(() => opened.close());
   return {
     clock,
     counts,
+    logged,
     ask: async (wanted: AccessAttributes, user = jane) => opened.authorize(user, wanted),
   };
 }
@@ -176,6 +179,16 @@ test("a webhook is sent what kube-apiserver sends, and its responses count for t
   clock.advance(270_000);
   await decisions();
   t.is(asked.length, 5);
+});
+
+test("a webhook that fails is logged, once a minute", async (t) => {
+  const { settings } = await webhook(t, () => 403);
+  const { ask, clock, logged } = open(t, [settings]);
+  for (const ms of [0, 59_000, 1_000]) {
+    clock.advance(ms);
+    await ask(wants("get", "pods"));
+  }
+  t.deepEqual(logged, Array(2).fill("an authorization webhook fails"));
 });
 
 test("match conditions say who is asked, and the failure policy what a failure means", async (t) => {

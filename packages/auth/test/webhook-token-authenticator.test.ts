@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { ManualClock } from "@quorate/base";
+import { type Log, ManualClock } from "@quorate/base";
 import test from "ava";
+import type { TokenVerdict } from "../src/authentication/token-authenticator.ts";
 import { TokenCache } from "../src/authentication/token-cache.ts";
 import { WebhookTokenAuthenticator } from "../src/authentication/webhook-token-authenticator.ts";
 
@@ -31,7 +32,10 @@ test("a server of others is asked whose a token is, and its responses count for 
   await once(server, "listening");
   const clock = new ManualClock();
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/review`;
-  const webhook = new WebhookTokenAuthenticator({ endpoint: { url }, version: "v1beta1", cacheMs: 0 }, clock);
+  const logged: unknown[] = [];
+  const log: Log = (_level, message, fields) => void logged.push({ message, ...fields });
+  const settings = { endpoint: { url }, version: "v1beta1", cacheMs: 0 } as const;
+  const webhook = new WebhookTokenAuthenticator(settings, clock, log);
   t.teardown(() => {
     webhook.close();
     server.close();
@@ -62,4 +66,20 @@ test("a server of others is asked whose a token is, and its responses count for 
   t.regex((await judge("forbidden", "api")).errors.join(), /the server responded with 403/);
   await judge("forbidden", "api");
   t.is(asked.length, before + 2, "an outage is not remembered");
+  t.deepEqual(logged, [{ message: "the token webhook fails", why: "it responded with 403" }]);
+});
+
+test("a result from before the authenticators changed is not cached", async (t) => {
+  const calls: ((verdict: TokenVerdict) => void)[] = [];
+  const authenticator = { authenticateToken: () => new Promise<TokenVerdict>((end) => calls.push(end)) };
+  const cache = new TokenCache(authenticator, new ManualClock(), { successMs: 1_000, unknownMs: 0 });
+  const judge = () => cache.authenticateToken("token", { wanted: [], own: [] });
+  const before = judge();
+  cache.clear();
+  const after = judge();
+  calls[0]!({ user: { name: "jane", uid: "", groups: [], extra: {} }, audiences: [], errors: [] });
+  await before;
+  const later = judge();
+  calls[1]!({ audiences: [], errors: ["its issuer is gone"] });
+  t.is(await later, await after);
 });

@@ -30,11 +30,11 @@ export async function openAuthentication(
   dependencies: AuthenticationDependencies,
 ): Promise<RunningAuthentication> {
   const { requestHeader, basicUsers, tokenUsers, secretTokensEnd, bootstrapTokens, anonymous } = settings;
-  const { stores, clock, tokens } = dependencies;
+  const { stores, clock, log, tokens } = dependencies;
   // The JWT code is loaded only if an issuer is configured.
   const issuers =
     settings.jwt && (await import("./jwt/running-issuers.ts")).startIssuers(settings.jwt, dependencies);
-  const webhook = settings.webhook && new WebhookTokenAuthenticator(settings.webhook, clock);
+  const webhook = settings.webhook && new WebhookTokenAuthenticator(settings.webhook, clock, log);
   const webhookMs = settings.webhook?.cacheMs ?? 0;
   const bearers = new TokenAuthenticatorList([
     ...(tokenUsers ? [new TokenFileAuthenticator(tokenUsers)] : []),

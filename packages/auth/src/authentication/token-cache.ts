@@ -34,6 +34,8 @@ export class TokenCache implements TokenAuthenticator {
   /** Keyed by a hash of token and audiences, so that no token is held in plain text. */
   readonly #cache = new BoundedCache<string, { verdict: TokenVerdict; untilMs: number }>(CACHE_SIZE_MAX);
   readonly #asking = new Map<string, Promise<TokenVerdict>>();
+  /** How often it was cleared. */
+  #clearings = 0;
   #families: Families | undefined;
 
   constructor(authenticator: TokenAuthenticator, clock: Clock, times: TokenCacheTimes) {
@@ -76,6 +78,7 @@ export class TokenCache implements TokenAuthenticator {
 
   /** Empties the cache after the authenticators have changed. */
   clear(): void {
+    this.#clearings++;
     this.#cache.clear();
     this.#asking.clear();
   }
@@ -97,10 +100,11 @@ export class TokenCache implements TokenAuthenticator {
   async #fetch(key: string, token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const active = this.#families?.active.child({ status: "in_flight" });
     if (active) active.value++;
+    const clearings = this.#clearings;
     try {
       const verdict = await this.#authenticator.authenticateToken(token, audiences);
       // Don't cache the result of a call that began before `clear`.
-      if (this.#asking.has(key)) this.#keep(key, verdict);
+      if (clearings === this.#clearings) this.#keep(key, verdict);
       const status = verdict.errors.length > 0 ? "error" : "ok";
       if (this.#families) this.#families.fetches.child({ status }).value++;
       return verdict;

@@ -2,7 +2,8 @@
  * Webhook token authentication: sends a TokenReview to an external server. The caller caches the responses.
  */
 
-import { type Clock, messageOf } from "@quorate/base";
+import { type Clock, hasCode, type Log, messageOf } from "@quorate/base";
+import { throttledLog } from "@quorate/config";
 import { isTrueIn, objectIn, stringIn, stringsIn } from "@quorate/object";
 import { retryPauseMs, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import {
@@ -29,11 +30,13 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #client: WebhookClient;
   readonly #version: string;
   readonly #clock: Clock;
+  readonly #log: Log;
 
-  constructor({ endpoint, version }: TokenWebhookSettings, clock: Clock) {
+  constructor({ endpoint, version }: TokenWebhookSettings, clock: Clock, log: Log) {
     this.#client = new WebhookClient(endpoint);
     this.#version = version;
     this.#clock = clock;
+    this.#log = throttledLog(log, clock);
   }
 
   async authenticateToken(token: string, { wanted, own }: TokenAudiences): Promise<TokenVerdict> {
@@ -41,6 +44,10 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     try {
       status = objectIn(await this.#call(token, wanted), "status");
     } catch (error) {
+      // Safety: the body of a response may repeat the token.
+      const code = hasCode(error, "WEBHOOK_FAILED") ? error.details["status"] : undefined;
+      const why = code === undefined ? messageOf(error) : `it responded with ${code}`;
+      this.#log("error", "the token webhook fails", { why });
       return rejectedToken(messageOf(error));
     }
     const given = stringsIn(status, "audiences");

@@ -112,7 +112,7 @@ class ReloadedAuthorization implements RunningAuthorization {
   }
 
   #make(settings: AuthorizerSettings): Authorizer {
-    const { clock, rbac, node } = this.#options;
+    const { clock, log, rbac, node } = this.#options;
     switch (settings.type) {
       case "AlwaysAllow":
         return alwaysAllowAuthorizer;
@@ -125,7 +125,7 @@ class ReloadedAuthorization implements RunningAuthorization {
       case "Node":
         return node;
       case "Webhook":
-        return new WebhookAuthorizer(settings, clock, this.#metrics);
+        return new WebhookAuthorizer(settings, clock, log, this.#metrics);
     }
   }
 

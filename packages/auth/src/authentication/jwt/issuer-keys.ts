@@ -6,6 +6,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
+import { throttledLog } from "@quorate/config";
 import { goQuote } from "@quorate/object";
 import { type DocumentRoute, getDocument } from "@quorate/webhook";
 import { decodeProtectedHeader } from "jose";
@@ -37,6 +38,7 @@ const COOLDOWN_MS = 200;
 export class IssuerKeys {
   readonly #place: IssuerPlace;
   readonly #options: IssuerKeysOptions;
+  readonly #throttledLog: Log;
   #keysUrl: string | undefined;
   #keys: readonly IssuerKey[] = [];
   /** The fetch that has not begun yet, and the end of the cooldown behind the last one. */
@@ -50,6 +52,7 @@ export class IssuerKeys {
   constructor(place: IssuerPlace, options: IssuerKeysOptions) {
     this.#place = place;
     this.#options = options;
+    this.#throttledLog = throttledLog(options.log, options.clock);
   }
 
   /** Why tokens can't be verified yet; undefined once they can. */
@@ -145,6 +148,8 @@ export class IssuerKeys {
       fetched?.(text);
     } catch (error) {
       fetched?.(undefined);
+      const fields = { issuer: this.#place.url, why: messageOf(error) };
+      this.#throttledLog("warn", "the keys of an issuer can't be fetched; the cached ones stay", fields);
       throw error;
     }
   }

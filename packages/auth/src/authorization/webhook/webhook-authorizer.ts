@@ -3,7 +3,8 @@
  * or have no opinion. Responses are cached. If it still fails after retries, its failure policy decides.
  */
 
-import { type Clock, hasCode, messageOf } from "@quorate/base";
+import { type Clock, hasCode, type Log, messageOf } from "@quorate/base";
+import { throttledLog } from "@quorate/config";
 import type { TransportError } from "@quorate/webhook";
 import { retryPauseMs, WebhookClient } from "@quorate/webhook";
 import type { UserInfo } from "../../authentication/user-info.ts";
@@ -40,15 +41,17 @@ const NO_RULES: AccessRules = {
 export class WebhookAuthorizer implements Authorizer {
   readonly #settings: WebhookAuthorizerSettings;
   readonly #clock: Clock;
+  readonly #log: Log;
   readonly #meter: WebhookMeter;
   readonly #client: WebhookClient;
   readonly #conditions: MatchConditions;
   readonly #decisions: DecisionCache<AuthorizationResult>;
 
   /** Throws an Error where a match condition does not compile. */
-  constructor(settings: WebhookAuthorizerSettings, clock: Clock, metrics: AuthorizationMetrics) {
+  constructor(settings: WebhookAuthorizerSettings, clock: Clock, log: Log, metrics: AuthorizationMetrics) {
     this.#settings = settings;
     this.#clock = clock;
+    this.#log = throttledLog(log, clock);
     this.#meter = metrics.ofWebhook(settings.name);
     this.#conditions = new MatchConditions(settings.matchConditions);
     this.#client = new WebhookClient(settings.endpoint);
@@ -108,6 +111,8 @@ export class WebhookAuthorizer implements Authorizer {
   }
 
   #failed(evaluationError: string): AuthorizationResult {
+    // Where a later authorizer allows the request, no client hears of the failure.
+    this.#log("error", "an authorization webhook fails", { name: this.#settings.name, why: evaluationError });
     return { decision: this.#settings.onFailure, reason: "", evaluationError };
   }
 
