@@ -1,6 +1,6 @@
 /**
  * The audit log backend: events as lines of a file, or of stdout (`-`). Events close in time share one write.
- * Failed writes are retried with the next lines, up to a bound; lost events are counted.
+ * Lines that could not be written are retried every second, up to a bound; lost events are counted.
  */
 
 import type { Clock, Log, Timer } from "@quorate/base";
@@ -8,6 +8,7 @@ import { escapeControlCharacters, messageOf } from "@quorate/base";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
 import { legacyLine } from "./event-forms.ts";
+import { LostEvents } from "./lost-events.ts";
 import { PendingLines } from "./pending-lines.ts";
 import { RotatingFile, type RotationLimits } from "./rotating-file.ts";
 
@@ -43,35 +44,37 @@ export class AuditLogBackend implements AuditSink {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #lines = new PendingLines();
-  /** Buffered events that are not being written, and in strict mode the waiter of each. */
-  #waiting = 0;
-  #kept: Kept[] = [];
+  /** How many of the lines a write has taken: they do not count against the buffer. */
+  #beingWritten = 0;
+  /** In strict mode, the waiter of each line. */
+  readonly #kept: Kept[] = [];
   #isDue = false;
-  #gathering: Timer | undefined;
+  /** Ends the gathering, or the pause after a failure. */
+  #timer: Timer | undefined;
   #writing: Promise<void> | undefined;
+  /** The last write failed. */
   #failed = false;
-  readonly #lost: Count;
+  readonly #lost: LostEvents;
 
   constructor(settings: AuditLogSettings, clock: Clock, log: Log, lost: Count) {
-    this.#lost = lost;
+    this.#lost = new LostEvents("log", lost, clock, log);
     this.#settings = settings;
     this.#clock = clock;
     this.#log = log;
     if (settings.path === "-") return;
-    this.#file = new RotatingFile(settings.path, settings, clock);
+    this.#file = new RotatingFile(settings.path, settings, clock, log);
     // Opens the file for the first event, which also reports a failure.
     this.#track(this.#file.append(Buffer.alloc(0)).catch(() => {}));
   }
 
   write(event: string): boolean | Promise<boolean> {
     const { mode, bufferEvents, format } = this.#settings;
-    const isFull = mode === "batch" && this.#waiting >= bufferEvents;
+    const isFull = mode === "batch" && this.#lines.count - this.#beingWritten >= bufferEvents;
     if (isFull || this.#lines.length >= WAITING_BYTES_MAX) {
-      this.#lost.value++;
+      this.#lost.overflowed();
       return false;
     }
     this.#lines.add(format === "legacy" ? legacyLine(event) : escapeControlCharacters(event, "json"));
-    this.#waiting++;
     this.#start();
     return mode !== "blocking-strict" || new Promise((kept) => this.#kept.push(kept));
   }
@@ -79,77 +82,77 @@ export class AuditLogBackend implements AuditSink {
   /** Resolves once the buffer is flushed, or can't be. */
   async close(): Promise<void> {
     while (this.#writing) await this.#writing;
-    this.#gathering?.cancel();
+    this.#timer?.cancel();
     this.#isDue = false;
-    await this.#flush();
+    this.#track(this.#flush());
+    while (this.#writing) await this.#writing;
+    if (this.#failed) this.#lost.leftAtStop(this.#release(this.#lines.length, false));
     await this.#file?.close();
   }
 
   #start(): void {
     if (this.#isDue || this.#writing) return;
     this.#isDue = true;
-    if (this.#settings.mode === "batch") this.#gathering = this.#clock.setTimer(GATHER_MS, this.#writeDue);
+    const { mode } = this.#settings;
+    // In strict mode requests wait for the outcome, so each is tried at once.
+    const isPaused = this.#failed && mode !== "blocking-strict";
+    if (isPaused) this.#timer = this.#clock.setTimer(RETRY_MS, this.#writeDue);
+    else if (mode === "batch") this.#timer = this.#clock.setTimer(GATHER_MS, this.#writeDue);
     else process.nextTick(this.#writeDue);
   }
 
   readonly #writeDue = (): void => {
     if (!this.#isDue) return;
     this.#isDue = false;
-    if (this.#settings.mode !== "batch" && this.#file?.appendNow(this.#lines.view())) {
-      this.#lines.drop(this.#lines.length);
-      this.#waiting = 0;
-      for (const tell of this.#kept.splice(0)) tell(true);
-      return;
+    if (this.#settings.mode !== "batch" && !this.#failed && this.#file) {
+      this.#release(this.#file.appendNow(this.#lines.view()), true);
     }
-    this.#track(this.#flush());
+    if (this.#lines.count > 0) this.#track(this.#flush());
   };
 
-  #track(writing: Promise<void>): void {
-    this.#writing = writing.finally(() => {
+  #track(writing: Promise<unknown>): void {
+    this.#writing = writing.then(() => {
       this.#writing = undefined;
-      if (this.#waiting > 0 && !this.#failed) this.#start();
+      if (this.#lines.count > 0) this.#start();
     });
   }
 
+  /** Writes the lines that are there now. */
   async #flush(): Promise<void> {
-    const events = this.#waiting;
-    if (events === 0) return;
-    const kept = this.#kept;
-    const lines = this.#lines.view();
-    this.#waiting = 0;
-    this.#kept = [];
+    let left = this.#lines.length;
+    if (left === 0) return;
+    this.#beingWritten = this.#lines.count;
     try {
-      await this.#append(lines);
+      while (left > 0) {
+        const bytes = await this.#append(this.#lines.view().subarray(0, left));
+        this.#beingWritten -= this.#release(bytes, true);
+        left -= bytes;
+      }
+      if (this.#failed) this.#log("info", "audit events are written again", { path: this.#settings.path });
       this.#failed = false;
     } catch (error) {
-      this.#tryLater(error);
+      const { path, mode } = this.#settings;
+      if (!this.#failed)
+        this.#log("error", "audit events can't be written", { path, error: messageOf(error) });
+      this.#failed = true;
       // Waiters are notified of the failure; events without a waiter are retried.
-      if (kept.length === 0) {
-        this.#waiting += events;
-        return;
-      }
-      this.#lost.value += events;
+      if (mode === "blocking-strict") this.#lost.add(this.#release(left, false));
     }
-    this.#lines.drop(lines.length);
-    for (const tell of kept) tell(!this.#failed);
+    this.#beingWritten = 0;
   }
 
-  #append(lines: Buffer): Promise<void> {
+  /** Forgets the first bytes and notifies their waiters; returns the number of events. */
+  #release(bytes: number, isKept: boolean): number {
+    const events = this.#lines.drop(bytes);
+    for (const tell of this.#kept.splice(0, events)) tell(isKept);
+    return events;
+  }
+
+  /** Resolves with the bytes of the lines that were written whole. */
+  #append(lines: Buffer): Promise<number> {
     if (this.#file) return this.#file.append(lines);
     return new Promise((resolve, reject) => {
-      process.stdout.write(lines, (error) => (error ? reject(error) : resolve()));
-    });
-  }
-
-  #tryLater(error: unknown): void {
-    if (!this.#failed) {
-      const { path } = this.#settings;
-      this.#log("error", "audit events can't be written", { path, error: messageOf(error) });
-    }
-    this.#failed = true;
-    this.#clock.setTimer(RETRY_MS, () => {
-      this.#failed = false;
-      if (this.#waiting > 0) this.#start();
+      process.stdout.write(lines, (error) => (error ? reject(error) : resolve(lines.length)));
     });
   }
 }

@@ -11,10 +11,16 @@ const LINE_END = 0x0a;
 export class PendingLines {
   #memory: Buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
   #length = 0;
+  #count = 0;
 
   /** In bytes. */
   get length(): number {
     return this.#length;
+  }
+
+  /** In lines. */
+  get count(): number {
+    return this.#count;
   }
 
   /** All that is there now; stays as it is until `drop`. */
@@ -30,12 +36,22 @@ export class PendingLines {
     }
     this.#length += this.#memory.write(line, this.#length);
     this.#memory[this.#length++] = LINE_END;
+    this.#count++;
   }
 
-  /** Forgets the first bytes. */
-  drop(bytes: number): void {
+  /** Forgets the first bytes, which end with a line; returns how many lines they were. */
+  drop(bytes: number): number {
+    const dropped = bytes === this.#length ? this.#count : this.#linesIn(bytes);
+    this.#count -= dropped;
     const isTooLarge = this.#memory.length > KEPT_BYTES_MAX && this.#length - bytes <= FIRST_BYTES;
     this.#move(bytes, isTooLarge ? Buffer.allocUnsafeSlow(FIRST_BYTES) : this.#memory);
+    return dropped;
+  }
+
+  #linesIn(bytes: number): number {
+    let lines = 0;
+    for (let at = 0; at < bytes; at = this.#memory.indexOf(LINE_END, at) + 1) lines++;
+    return lines;
   }
 
   #move(start: number, to: Buffer): void {
