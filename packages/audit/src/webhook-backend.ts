@@ -1,15 +1,17 @@
 /**
  * The audit webhook backend: sends batches of events (audit.k8s.io/v1 EventList). Bottleneck enforces the
- * rate limit, p-queue the concurrency. A failed batch is retried a few times with exponential backoff. Events
- * that overflow the buffer are dropped and counted: in `batch` mode no request waits for the webhook.
+ * rate limit, p-queue the concurrency. A failed batch is retried a few times with exponential backoff, and
+ * holds up no other. Events that overflow the buffer are dropped and counted: in `batch` mode no request
+ * waits for the webhook.
  */
 
-import { type Clock, type Log, messageOf } from "@quorate/base";
+import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import { loadBottleneck, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import type Bottleneck from "bottleneck";
 import PQueue from "p-queue";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
+import { LostEvents } from "./lost-events.ts";
 
 /** Plain data: the flags --audit-webhook-*. */
 export interface AuditWebhookSettings {
@@ -31,7 +33,10 @@ export interface AuditWebhookSettings {
 const LIST_HEAD = '{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[';
 /** Bound: a batch is one string, and 400 large lists would be more than a string can hold. */
 const BATCH_BYTES_MAX = 64 << 20;
-const CALLS_MAX = 4;
+/** Bound: batches that are being sent or wait for a retry. Those beyond it count against the buffer. */
+const SENDING_BYTES_MAX = 128 << 20;
+/** At the default rate limit, enough for a webhook that takes six seconds. */
+const CALLS_MAX = 64;
 const TRIES_MAX = 5;
 const TIMEOUT_MS = 30_000;
 const CLOSE_MS = 5_000;
@@ -46,13 +51,20 @@ export class AuditWebhookBackend implements AuditSink {
   readonly #pace: Bottleneck;
   #events: string[] = [];
   #eventBytes = 0;
-  #timer: { cancel(): void } | undefined;
-  /** Events that were accepted and not yet sent or dropped. */
-  #held = 0;
-  readonly #lost: Count;
+  #timer: Timer | undefined;
+  /** The events of finished batches that count against the buffer. */
+  #buffered = 0;
+  #sendingBytes = 0;
+  /** What is neither delivered nor given up, with its number of events. */
+  readonly #deliveries = new Map<Promise<boolean>, number>();
+  /** Each ends the pause before a retry. */
+  readonly #pauses = new Set<() => void>();
+  #isClosing = false;
+  #isClosed = false;
+  readonly #lost: LostEvents;
 
   constructor(settings: AuditWebhookSettings, clock: Clock, log: Log, lost: Count) {
-    this.#lost = lost;
+    this.#lost = new LostEvents("webhook", lost, clock, log);
     this.#settings = settings;
     this.#client = new WebhookClient(settings.endpoint);
     this.#clock = clock;
@@ -72,28 +84,31 @@ export class AuditWebhookBackend implements AuditSink {
 
   write(event: string): boolean | Promise<boolean> {
     const { mode, bufferEvents, batchEvents, batchWaitMs, batchBytesMax = BATCH_BYTES_MAX } = this.#settings;
-    if (mode !== "batch") return this.#post([event]);
-    if (this.#held >= bufferEvents) {
-      this.#lost.value++;
+    if (mode !== "batch") return this.#track(this.#post([event]), 1);
+    if (this.#buffered >= bufferEvents) {
+      this.#lost.overflowed();
       return false;
     }
     const bytes = Buffer.byteLength(event);
     if (this.#eventBytes + bytes > batchBytesMax) this.#sendBatch();
     this.#eventBytes += bytes;
-    this.#held++;
     this.#events.push(event);
     if (this.#events.length >= batchEvents) this.#sendBatch();
     else this.#timer ??= this.#clock.setTimer(batchWaitMs, () => this.#sendBatch());
     return true;
   }
 
-  /** Flushes the buffer, for a few seconds at most. */
+  /** Flushes the buffer, for a few seconds at most; batches that wait for a retry get their last try now. */
   async close(): Promise<void> {
+    this.#isClosing = true;
     this.#sendBatch();
+    for (const end of this.#pauses) end();
     await Promise.race([
-      this.#calls.onIdle(),
+      Promise.all(this.#deliveries.keys()),
       new Promise<void>((resolve) => this.#clock.setTimer(CLOSE_MS, resolve)),
     ]);
+    this.#isClosed = true;
+    this.#lost.leftAtStop([...this.#deliveries.values()].reduce((sum, events) => sum + events, 0));
     await this.#pace.disconnect();
     this.#client.close();
   }
@@ -103,24 +118,53 @@ export class AuditWebhookBackend implements AuditSink {
     this.#timer = undefined;
     const batch = this.#events;
     if (batch.length === 0) return;
+    void this.#track(this.#deliver(batch, this.#eventBytes), batch.length);
     this.#events = [];
     this.#eventBytes = 0;
-    void this.#calls.add(async () => {
-      await this.#pace.schedule(() => this.#sendWithTries(batch));
-      this.#held -= batch.length;
-    });
   }
 
-  async #sendWithTries(batch: readonly string[]): Promise<void> {
-    let pauseMs = this.#settings.initialBackoffMs;
-    for (let tries = 1; !(await this.#post(batch, tries < TRIES_MAX)); tries++) {
-      if (tries >= TRIES_MAX) return;
-      await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve));
-      pauseMs *= 2;
+  #track(delivery: Promise<boolean>, events: number): Promise<boolean> {
+    const tracked: Promise<boolean> = delivery.finally(() => this.#deliveries.delete(tracked));
+    this.#deliveries.set(tracked, events);
+    return tracked;
+  }
+
+  /** Compat: as in kube-apiserver, a batch leaves the buffer once the rate limit lets it go. */
+  async #deliver(batch: readonly string[], bytes: number): Promise<boolean> {
+    this.#buffered += batch.length;
+    await this.#pace.schedule(async () => {});
+    this.#sendingBytes += bytes;
+    const leavesBuffer = this.#sendingBytes <= SENDING_BYTES_MAX;
+    if (leavesBuffer) this.#buffered -= batch.length;
+    const isSent = await this.#sendWithTries(batch);
+    if (!leavesBuffer) this.#buffered -= batch.length;
+    this.#sendingBytes -= bytes;
+    return isSent;
+  }
+
+  async #sendWithTries(batch: readonly string[]): Promise<boolean> {
+    for (let tries = 1; ; tries++) {
+      const isLast = tries >= TRIES_MAX || (tries > 1 && this.#isClosing);
+      if (await this.#calls.add(() => this.#post(batch, !isLast))) return true;
+      if (isLast) return false;
+      if (!this.#isClosing) await this.#pause(this.#settings.initialBackoffMs * 2 ** (tries - 1));
     }
   }
 
+  #pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.#pauses.delete(end);
+        resolve();
+      };
+      const timer = this.#clock.setTimer(ms, end);
+      this.#pauses.add(end);
+    });
+  }
+
   async #post(batch: readonly string[], isTriedAgain = false): Promise<boolean> {
+    if (this.#isClosed) return false;
     const list = `${LIST_HEAD}${batch.join(",")}]}`;
     try {
       // Compat: collectors respond with "ok" or a page; the status alone says whether they have the events.
@@ -128,9 +172,11 @@ export class AuditWebhookBackend implements AuditSink {
       if (status < 200 || status > 299) throw new Error(`${this.#client.origin} responded ${status}`);
       return true;
     } catch (error) {
+      // `close` has counted them.
+      if (this.#isClosed) return false;
       const what = isTriedAgain ? "will be sent again" : "are lost";
       this.#log("warn", `audit events ${what}`, { events: batch.length, error: messageOf(error) });
-      if (!isTriedAgain) this.#lost.value += batch.length;
+      if (!isTriedAgain) this.#lost.add(batch.length);
       return false;
     }
   }
