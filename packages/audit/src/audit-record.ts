@@ -10,6 +10,7 @@ import type { Clock } from "@quorate/base";
 import {
   formatMicroTime,
   goJson,
+  isObject,
   type KubernetesObject,
   type ObjectMeta,
   objectJson,
@@ -17,6 +18,7 @@ import {
   type Status,
 } from "@quorate/object";
 import type { AuditRule, AuditStage } from "./audit-policy.ts";
+import { TRUNCATED } from "./event-forms.ts";
 import { quoted, quotedWord } from "./quoted.ts";
 
 /** Where events go: one line of JSON each, without its line end. */
@@ -44,6 +46,10 @@ const UNNAMED: NamedObject = {};
 const SLOW_MS = 500;
 /** Bound: annotations of one event, as those of admission may be many. */
 const ANNOTATIONS_MAX = 256;
+/** Bound: the items of a list together. An event is one string, which holds 512 MiB at most. */
+const LIST_LENGTH_MAX = 100 << 20;
+/** Bound: as in kube-apiserver. Truncation drops an event that is too large without its bodies. */
+const USER_AGENT_LENGTH_MAX = 1_024;
 
 /** One per audited request; requests at level None have none. */
 export class AuditRecord {
@@ -144,8 +150,24 @@ export class AuditRecord {
     return this.#sink.write(this.#event(stage));
   }
 
-  #jsonOf(object: KubernetesObject): string {
-    return goJson(this.#rule.omitManagedFields ? withoutManagedFields(object) : object);
+  /** undefined for a list that is too large. */
+  #jsonOf(object: KubernetesObject): string | undefined {
+    const textOf = (value: unknown) =>
+      goJson(this.#rule.omitManagedFields ? withoutManagedFields(value) : value);
+    const { items, ...list } = object as { items?: unknown };
+    if (!Array.isArray(items)) return textOf(object);
+    const texts: string[] = [];
+    let length = 0;
+    for (const item of items) {
+      const text = textOf(item);
+      length += text.length;
+      if (length > LIST_LENGTH_MAX) {
+        this.annotate(TRUNCATED, "true");
+        return undefined;
+      }
+      texts.push(text);
+    }
+    return `${textOf(list).slice(0, -1)},"items":[${texts.join(",")}]}`;
   }
 
   #event(stage: AuditStage): string {
@@ -178,7 +200,9 @@ export class AuditRecord {
     }
     if (sourceIPs.length === 1) text += `,"sourceIPs":[${quotedWord(sourceIPs[0]!)}]`;
     else if (sourceIPs.length > 1) text += `,"sourceIPs":${objectJson(sourceIPs)}`;
-    return userAgent === "" ? text : `${text},"userAgent":${quotedWord(userAgent)}`;
+    const isLong = userAgent.length > USER_AGENT_LENGTH_MAX;
+    const agent = isLong ? `${userAgent.slice(0, USER_AGENT_LENGTH_MAX)}...TRUNCATED` : userAgent;
+    return agent === "" ? text : `${text},"userAgent":${quotedWord(agent)}`;
   }
 }
 
@@ -218,13 +242,8 @@ function userText(user: UserInfo): string {
   return text;
 }
 
-/** Of the object, and of each item where it is a list. */
-function withoutManagedFields(object: KubernetesObject): KubernetesObject {
-  const { managedFields, ...metadata } = object.metadata as KubernetesObject["metadata"] & {
-    managedFields?: unknown;
-  };
-  const { items } = object as { items?: unknown };
-  if (!Array.isArray(items)) return { ...object, metadata };
-  const cleaned = items.map((item: KubernetesObject) => (item.metadata ? withoutManagedFields(item) : item));
-  return { ...object, metadata, items: cleaned } as unknown as KubernetesObject;
+function withoutManagedFields(value: unknown): unknown {
+  if (!isObject(value) || !isObject(value.metadata)) return value;
+  const { managedFields, ...metadata } = value.metadata;
+  return { ...value, metadata };
 }

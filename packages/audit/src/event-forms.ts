@@ -10,11 +10,14 @@ import {
   stringsIn,
 } from "@quorate/object";
 
+/** The annotation of an event that lacks a body which its level includes. */
+export const TRUNCATED = "audit.k8s.io/truncated";
+
 /** The event, without its bodies if it is too large with them; undefined if it is too large even then. */
 export function truncatedEvent(text: string, bytesMax: number): string | undefined {
   if (Buffer.byteLength(text) <= bytesMax) return text;
   const { requestObject, responseObject, ...event } = parseJson(text) as JsonObject;
-  event.annotations = { ...objectIn(event, "annotations"), "audit.k8s.io/truncated": "true" };
+  event.annotations = { ...objectIn(event, "annotations"), [TRUNCATED]: "true" };
   const short = goJson(event);
   return Buffer.byteLength(short) <= bytesMax ? short : undefined;
 }

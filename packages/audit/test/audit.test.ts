@@ -304,6 +304,33 @@ test("large events lose their bodies where that is asked for, and legacy lines h
   t.regex(line, /^\S+ AUDIT: id="a" stage="RequestReceived" .* user-agent="say \\"x\\"" .*"<deferred>"\n$/);
 });
 
+test("a long user agent is cut, so that truncation does not drop the event", (t) => {
+  const events: string[] = [];
+  const sink = { write: (event: string) => events.push(event) > 0 };
+  const audit = new Audit(AuditPolicy.from(policy({ level: "Metadata" })), sink, new ManualClock());
+  audit.begin(requestOf({ userAgent: "x".repeat(200_000) }))!.reached("ResponseComplete");
+  t.true(JSON.parse(events[0]!).userAgent === `${"x".repeat(1_024)}...TRUNCATED`);
+});
+
+test("a list that no string can hold is recorded without its body", (t) => {
+  const events: string[] = [];
+  const sink = { write: (event: string) => events.push(event) > 0 };
+  const rule = { level: "RequestResponse", omitManagedFields: true };
+  const audit = new Audit(AuditPolicy.from(policy(rule)), sink, new ManualClock());
+  const eventOf = (items: unknown[]) => {
+    const record = audit.begin(requestOf())!;
+    record.respondedWith(() => ({ metadata: {}, items }) as unknown as KubernetesObject);
+    record.reached("ResponseComplete");
+    return JSON.parse(events.at(-1)!);
+  };
+  t.like(eventOf(Array(600).fill({ ...secret, text: "x".repeat(1 << 20) })), {
+    responseObject: undefined,
+    annotations: { "audit.k8s.io/truncated": "true" },
+  });
+  // A custom resource may have a field of that name.
+  t.deepEqual(eventOf([null, secret]).responseObject.items, [null, { ...secret, metadata: { name: "s" } }]);
+});
+
 test("a slip in a rule does not silently make it hold for everybody", (t) => {
   t.throws(() => AuditPolicy.from(policy({ level: "None", users: "jane" })), {
     message: 'field "rules[0].users" must be a list, not a text',
