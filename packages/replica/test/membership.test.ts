@@ -1,5 +1,6 @@
 import { type ConfChange, changedConf } from "@quorate/raft";
 import test from "ava";
+import { ClusterMembership } from "../src/members/cluster-membership.ts";
 import { clusterIdOf, memberIdOf, parseInitialCluster } from "../src/members/member-attributes.ts";
 import { encodeMemberContext, MemberBook } from "../src/members/member-book.ts";
 import { TestCluster } from "./cluster-fixture.ts";
@@ -93,6 +94,18 @@ test("the leader is replaced as any other, and stops once another leads", async 
   const next = await cluster.leader();
   t.true(next.replica.state.membership.isLearner(4n));
   await next.kv.put({ key: bytes("a"), value: bytes("1") });
+});
+
+test("a member is replaced at its address within the second in which it was added", async (t) => {
+  const cluster = await TestCluster.start(1);
+  t.teardown(() => cluster.stop());
+  const { replica, kv } = await cluster.leader();
+  await kv.put({ key: bytes("a"), value: bytes("1") });
+  replica.options.clock.wallMs = () => 1000;
+  const membership = new ClusterMembership(replica);
+  const learner = { peerUrls: ["https://m2:1"], isLearner: true };
+  const { id } = await membership.add(learner);
+  t.not((await membership.replace(id, learner)).id, id);
 });
 
 test("the only voter is not replaced by a learner", async (t) => {

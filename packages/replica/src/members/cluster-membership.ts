@@ -139,10 +139,10 @@ export class ClusterMembership implements Membership {
 
   #freshId(peerUrls: readonly string[]): MemberId {
     const now = Math.floor(this.#replica.options.clock.wallMs() / 1000);
-    // A member removed within this second had the same ID, and IDs are never reused.
+    // A member added at these URLs within this second has the same ID, and IDs are never reused.
     for (let seconds = now; ; seconds++) {
       const id = memberIdOf(peerUrls, "", seconds);
-      if (!this.#book.isRemoved(id)) return id;
+      if (!this.#book.isRemoved(id) && !this.#book.find(id)) return id;
     }
   }
 }
