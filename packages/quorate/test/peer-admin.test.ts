@@ -1,14 +1,16 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import type { FoundCluster } from "@quorate/client/find-cluster";
 import { issueCa } from "@quorate/cluster-pki/ca";
+import { writeClusterFile } from "@quorate/local-cluster/cluster-file";
 import { readMemberStates } from "@quorate/local-cluster/member-states";
 import { PeerAdmin } from "@quorate/store-server/peer-admin";
 import test from "ava";
-import { findMember, renderMembers } from "../src/commands/member-command.ts";
+import { findMember, memberCommand, renderMembers } from "../src/commands/member-command.ts";
 import { completeStatus, renderStatus } from "../src/commands/status-command.ts";
-import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
+import { memberSettings, peerUrlsOf, started, temporaryFolder } from "./member-fixture.ts";
 
 test("an operator lists, adds, moves, updates, replaces and removes members at any member's peer port", async (t) => {
   const all = await memberSettings(t, 3);
@@ -50,6 +52,30 @@ test("an operator lists, adds, moves, updates, replaces and removes members at a
   await admin.remove(replacing.id);
   t.is((await admin.members()).length, 3);
   await t.throwsAsync(admin.remove(99n), { code: "MEMBER_NOT_FOUND" });
+});
+
+test("a name that several members have selects none of them, nor does an empty one", (t) => {
+  const members = ["m2", "m2", ""].map((name, at) => ({
+    id: BigInt(0xa + at),
+    name,
+    peerUrls: [],
+    clientUrls: [],
+    isLearner: false,
+  }));
+  t.throws(() => findMember(members, "m2"), { code: "BAD_FLAGS", message: /give the id.*: a, b$/ });
+  t.is(findMember(members, "b"), members[1]!);
+  t.throws(() => findMember(members, ""), { code: "MEMBER_NOT_FOUND" });
+});
+
+test("a local cluster's member is not replaced at other peer URLs than its own", async (t) => {
+  const folder = await temporaryFolder(t);
+  const file = { formatVersion: 1, members: 3, basePort: 1, token: "t" };
+  await writeClusterFile(join(folder, "cluster.json"), file);
+  const words = ["replace", "m9", "--new-peer-urls", "https://127.0.0.1:2", "--data-dir", folder];
+  await t.throwsAsync(memberCommand().parseAsync(words, { from: "user" }), {
+    code: "BAD_FLAGS",
+    message: /^--new-peer-urls/,
+  });
 });
 
 test("where no member answers, every URL is named with its reason", async (t) => {

@@ -45,11 +45,20 @@ async function within(flags: AdminFlags, work: (admin: ClusterAdmin) => Promise<
   }
 }
 
-/** The member of a name or an id in hexadecimal. Throws MEMBER_NOT_FOUND naming those that are there. */
+/**
+ * The member of a name or an id in hexadecimal. Throws MEMBER_NOT_FOUND naming those that are there, or
+ * BAD_FLAGS: as in etcd, names need not be unique.
+ */
 export function findMember(members: readonly AdminMember[], text: string): AdminMember {
-  const found =
-    members.find(({ name }) => name === text) ??
-    members.find(({ id }) => id.toString(16) === text.toLowerCase());
+  const named = members.filter(({ name }) => name !== "" && name === text);
+  if (named.length > 1) {
+    const ids = named.map(({ id }) => id.toString(16)).join(", ");
+    throw new CodedError(
+      "BAD_FLAGS",
+      `${named.length} members have the name ${text}: give the id of one: ${ids}`,
+    );
+  }
+  const found = named[0] ?? members.find(({ id }) => id.toString(16) === text.toLowerCase());
   if (found) return found;
   const known = members.map(({ id, name }) => (name === "" ? id.toString(16) : name)).join(", ");
   throw new CodedError("MEMBER_NOT_FOUND", `no member has the name or id ${text}: there are ${known}`);
@@ -99,7 +108,10 @@ async function welcome(
 ): Promise<void> {
   if (flags.output !== "plain") print(await renderValue(member, flags.output));
   else {
-    const others = (await admin.members()).filter(({ id }) => id !== member.id);
+    const others = (await admin.members())
+      .filter(({ id }) => id !== member.id)
+      // The new member would take the URLs of a namesake for its own.
+      .map((one) => (one.name === name ? { ...one, name: one.id.toString(16) } : one));
     const all = [...others, { ...member, name }].filter((one) => one.name !== "");
     const initial = all.flatMap((one) => one.peerUrls.map((url) => `${one.name}=${url}`)).join(",");
     const kind = flags.voter ? "a voter" : "a learner: it votes once it is promoted";
@@ -165,11 +177,15 @@ function replaceCommand(): Command {
     .action((text: string, name: string | undefined, flags: Partial<AddFlags> & AddFlags) =>
       within(flags, async (admin) => {
         const layout = name === undefined || name === text ? await findLocalLayout(flags) : undefined;
+        if (layout && flags.newPeerUrls) {
+          const why = 'the members of "quorate cluster" keep their ports';
+          throw new CodedError("BAD_FLAGS", `--new-peer-urls can't be used here, ${why}: leave it out`);
+        }
         if (layout) return replaceLocal(admin, layout, text);
         const member = findMember(await admin.members(), text);
         const added = await admin.replace(member.id, flags.newPeerUrls ?? member.peerUrls, !flags.voter);
         if (flags.output === "plain") say(`Member ${shown(member)} was removed.`);
-        await welcome(admin, [added, name ?? member.name], flags);
+        await welcome(admin, [added, name ?? (member.name || "NAME")], flags);
       }),
     );
 }
