@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer as createPlain, type IncomingMessage } from "node:http";
-import { createSecureServer } from "node:http2";
+import { constants, createSecureServer, type ServerHttp2Stream } from "node:http2";
 import { createServer as createSecure, request as secureRequest } from "node:https";
 import { type AddressInfo, connect, type Server, type Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { text } from "node:stream/consumers";
+import { buffer, text } from "node:stream/consumers";
 import { connect as connectSecure } from "node:tls";
 import { SystemClock } from "@quorate/base";
 import anyTest, { type TestFn } from "ava";
@@ -27,6 +27,8 @@ interface Context {
 }
 
 const test = anyTest as TestFn<Context>;
+const GET = { method: "GET", path: "/", headers: { host: "a" }, hasBody: false };
+const UPGRADE = { connection: "Upgrade", upgrade: "websocket" };
 
 test.before(async (t) => {
   const ca = await issueCa("proxy-test");
@@ -154,6 +156,15 @@ for (const protocol of ["plain", "https", "h2"] as const) {
     const stream = client.open("GET", "/");
     await t.throwsAsync(responseOf(stream));
   });
+
+  test(`a backend of ${protocol} that is evicted while it dials still serves, and then closes`, async (t) => {
+    const { backend, server } = await proxied(t, protocol, (_request, response) => response.end("ok"));
+    const closed = once(server, "connection").then(([socket]) => once(socket, "close"));
+    const opening = backend.open(GET);
+    backend.retire();
+    t.is(await text((await (await opening).response).body), "ok");
+    await closed;
+  });
 }
 
 test("a response of HTTP/1.0 may end with its connection", async (t) => {
@@ -271,7 +282,7 @@ test("a server may be reached by another way than TCP from here", async (t) => {
       return Duplex.from({ readable: socket, writable: socket });
     },
   });
-  const call = await tunnelled.open({ method: "GET", path: "/", headers: { host: "x" }, hasBody: false });
+  const call = await tunnelled.open(GET);
   t.is(await text((await call.response).body), "ok");
   tunnelled.close();
   t.true(server.listening);
@@ -280,7 +291,7 @@ test("a server may be reached by another way than TCP from here", async (t) => {
 test("a response over HTTP/2 that has come whole before anybody reads it is read whole", async (t) => {
   const { backend } = await proxied(t, "h2", (_request, response) => response.end("all of it"));
   const ask = async () => {
-    const call = await backend.open({ method: "GET", path: "/", headers: { host: "a" }, hasBody: false });
+    const call = await backend.open(GET);
     return call.response;
   };
   const first = await ask();
@@ -288,4 +299,84 @@ test("a response over HTTP/2 that has come whole before anybody reads it is read
   for (let i = 0; i < 2; i++) (await ask()).body.resume();
   t.is(await text(first.body), "all of it");
   t.true(first.isWhole());
+});
+
+test("a response over HTTP/2 that has come whole outlives its connection", async (t) => {
+  const sent = Buffer.alloc(250_000, "0123456789");
+  const { server, backend } = await proxied(t, "h2", (_request, response) => response.end(sent));
+  server.on("stream", (stream: ServerHttp2Stream) => {
+    const { session } = stream;
+    stream.on("close", () => session!.ping(() => session!.destroy()));
+  });
+  const closed = Promise.withResolvers<void>();
+  const watched = new Backend({
+    ...backend.address,
+    connect: async () => connect(backend.address.port, "127.0.0.1").on("close", () => closed.resolve()),
+  });
+  const { body, isWhole } = await (await watched.open(GET)).response;
+  await closed.promise;
+  await new Promise(setImmediate);
+  t.true(sent.equals(await buffer(body)));
+  t.true(isWhole());
+});
+
+test("an upload that the client aborts does not look complete over HTTP/2", async (t) => {
+  const { client, server } = await proxied(t, "h2", () => {});
+  const upload = client.session.request({ ":method": "PUT", ":path": "/" }).on("error", () => {});
+  upload.write("half");
+  const [stream] = (await once(server, "stream")) as [ServerHttp2Stream];
+  const ended = once(stream.resume(), "end").then(() => stream.rstCode);
+  upload.destroy(new Error("gone"));
+  t.is(await ended, constants.NGHTTP2_CANCEL);
+});
+
+test("the connection of a declined upgrade is closed, and its reset harms nothing", async (t) => {
+  const { url, server } = await proxied(t, "plain", () => {});
+  for (const isReset of [true, false]) {
+    const refused = secureRequest(url, { ca: t.context.ca.cert, headers: UPGRADE }).end();
+    const [, socket] = (await once(server, "upgrade")) as [unknown, Socket];
+    const ended = once(socket.resume(), isReset ? "close" : "end");
+    socket.write("HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno");
+    t.is(await text((await once(refused, "response"))[0]), "no");
+    if (isReset) socket.resetAndDestroy();
+    await ended;
+    socket.destroy();
+  }
+});
+
+test("an upgrade that the server never answers ends with the client's request", async (t) => {
+  const { url, server, last } = await proxied(t, "plain", () => {});
+  secureRequest(url, { ca: t.context.ca.cert, headers: UPGRADE })
+    .on("error", () => {})
+    .end();
+  const [, socket] = (await once(server, "upgrade")) as [unknown, Socket];
+  last().abort();
+  await t.notThrowsAsync(once(socket.resume(), "end"));
+  socket.destroy();
+});
+
+test("a stream over HTTP/1.1 may be ended by a stop while its backend still sends", async (t) => {
+  const { url, last } = await proxied(t, "plain", (_request, response) => {
+    response.write("first");
+    more = (written) => response.write("more", written);
+  });
+  let more: (written: () => void) => void;
+  const [answer] = await once(secureRequest(url, { ca: t.context.ca.cert }).end(), "response");
+  // More than the connection takes at once, so that the response is still open when the backend's bytes come.
+  last().sink.end(Buffer.alloc(8_000_000));
+  await new Promise<void>((resolve) => more(resolve));
+  t.is((await buffer(answer)).length, "first".length + 8_000_000);
+});
+
+test("a response over HTTP/2 that is reset after a GOAWAY does not look complete", async (t) => {
+  const { client, server } = await proxied(t, "h2", (_request, response) => response.write("half"));
+  const accepted = Promise.all([once(server, "connection"), once(server, "session")]);
+  const stream = client.open("GET", "/");
+  const broken = t.throwsAsync(responseOf(stream));
+  await once(stream, "response");
+  const [[socket], [session]] = await accepted;
+  session.goaway();
+  await once(session, "goaway");
+  socket.resetAndDestroy();
+  await broken;
 });

@@ -1,6 +1,6 @@
 /** The address of a proxy backend, and how to dial it. */
 
-import { connect as connectPlain, isIP, type Socket } from "node:net";
+import { connect as connectPlain, isIP, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, createSecureContext, type SecureContext } from "node:tls";
 import { startTimer } from "@quorate/base";
@@ -34,6 +34,11 @@ export interface BackendAddress {
 export const HEADER_BYTES_MAX = 1024 * 1024;
 /** Bound: the dial timeout, including the TLS handshake. */
 const DIAL_MS = 30_000;
+/**
+ * Bound: the silence after which TCP probes the server. Nothing else would end a watch, a log or a tunnel
+ * whose server has vanished: HTTP/1.1 has no pings, and Node sends none over HTTP/2 after a GOAWAY.
+ */
+const KEEP_ALIVE_MS = 30_000;
 
 /** Node's client calls this on every connection, even one that is not a socket. */
 function withTimeout(transport: Duplex): Duplex {
@@ -61,6 +66,7 @@ export class Dialler {
     // Its user gets errors through its own listener; afterwards, an error without a listener would end the
     // process.
     transport?.on("error", () => {});
+    if (transport instanceof Socket) transport.setKeepAlive(true, KEEP_ALIVE_MS);
     if (transport !== undefined && this.#context === undefined) return withTimeout(transport);
     const open = () => (this.#context ? this.#secure(protocols, transport) : connectPlain({ host, port }));
     return this.#opened(transport ? open() : clientConnections.connect(open));
@@ -69,7 +75,7 @@ export class Dialler {
   #secure(protocols: readonly string[], transport: Duplex | undefined): Socket {
     const { host, port, tls = {} } = this.#address;
     const { serverName } = tls;
-    return connectSecure({
+    const socket = connectSecure({
       checkServerIdentity: checkSubjectAltNames,
       host,
       port,
@@ -79,6 +85,9 @@ export class Dialler {
       rejectUnauthorized: !tls.skipsVerification,
       ALPNProtocols: [...protocols],
     });
+    // It would inherit this from its transport, and stay in a pool after the server has closed it.
+    socket.allowHalfOpen = false;
+    return socket;
   }
 
   #opened(socket: Socket): Promise<Socket> {
@@ -101,7 +110,9 @@ export class Dialler {
       socket.once("close", closed);
       socket.once(event, () => {
         settle();
-        socket.setNoDelay(true);
+        // As for a transport: Node's client removes its listener once it is done with a connection.
+        socket.on("error", () => {});
+        socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
         resolve(socket);
       });
     });

@@ -3,7 +3,7 @@
  * streamed both ways with backpressure.
  */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
-import { constants } from "node:http2";
+import { type ClientHttp2Stream, constants } from "node:http2";
 import { type Duplex, PassThrough, type Readable, type Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { guardStream } from "@quorate/base";
@@ -64,18 +64,28 @@ function responseOf(message: IncomingMessage): BackendResponse {
   };
 }
 
+function hasEndedWell(stream: ClientHttp2Stream): boolean {
+  return stream.rstCode === constants.NGHTTP2_NO_ERROR;
+}
+
 /**
  * An HTTP/2 stream calls itself `closed` once its last frame has come, read or not. Node's iterators and
  * pipelines treat that as a premature close, so readers get an ordinary one.
  */
-function bodyOf(stream: Readable): Readable {
+function bodyOf(stream: ClientHttp2Stream): Readable {
   const body = stream.pipe(new PassThrough());
   const breakOff = (): void => {
     if (stream.readableEnded) return;
     stream.destroy();
     body.destroy();
   };
-  stream.on("close", breakOff);
+  stream.on("close", () => {
+    if (body.destroyed || body.writableEnded || !hasEndedWell(stream)) return breakOff();
+    // Node destroys a stream with its connection, even one that has come whole and is still being read.
+    stream.unpipe(body);
+    for (let rest = stream.read(); rest !== null; rest = stream.read()) body.write(rest);
+    body.end();
+  });
   return body.on("close", breakOff);
 }
 
@@ -113,12 +123,16 @@ export class Backend {
     }
   }
 
-  /** Requests a protocol upgrade; resolves with the response if the server declines. */
-  async upgrade({ method, path, headers }: BackendRequest): Promise<BackendSwitch | BackendResponse> {
+  /** Requests a protocol upgrade; resolves with the response if the server declines. `signal` aborts it. */
+  async upgrade(
+    { method, path, headers }: BackendRequest,
+    signal?: AbortSignal,
+  ): Promise<BackendSwitch | BackendResponse> {
     const socket = await this.#dialler.dial(["http/1.1"]);
     return new Promise((resolve, reject) => {
       const request = nodeHttp.request({
         createConnection: () => socket,
+        signal,
         method,
         path,
         headers,
@@ -129,6 +143,8 @@ export class Backend {
         resolve({ socket, head, rawHeaders }),
       );
       request.on("response", (response) => {
+        // Node would keep the connection alive, though no pool has it.
+        response.on("close", () => socket.destroy());
         resolve(responseOf(response));
       });
       request.on("error", (error) => {
@@ -139,9 +155,8 @@ export class Backend {
     });
   }
 
-  /** Accepts no new request; connections end with the last request on them. */
+  /** From now on connections end with the last request on them. Requests that are dialling still go on. */
   retire(): void {
-    this.#isClosed = true;
     this.#sessions.retire();
     this.#sockets.retire();
   }
@@ -170,16 +185,18 @@ export class Backend {
   ): BackendCall {
     const { host, ...others } = headers;
     const head = { ":method": method, ":path": path, ":scheme": "https", ":authority": String(host) };
-    const stream = session.request({ ...head, ...others }, !hasBody);
+    // Safety: `stream.close` would end the body before the reset, so that half an upload looks complete.
+    const aborted = new AbortController();
+    const stream = session.request({ ...head, ...others }, { endStream: !hasBody, signal: aborted.signal });
     const response = new Promise<BackendResponse>((resolve, reject) => {
       guardStream(stream).on("response", ({ ":status": status, ...received }) => {
-        const isWhole = () => stream.rstCode === constants.NGHTTP2_NO_ERROR;
+        const isWhole = () => hasEndedWell(stream);
         resolve({ status: status!, headers: received, body: bodyOf(stream), isWhole });
       });
       stream.on("error", reject);
       stream.on("close", () => reject(new Error("the server ended the stream without a response")));
     });
-    return { body: stream, response, isOnReused, abort: () => stream.close(constants.NGHTTP2_CANCEL) };
+    return { body: stream, response, isOnReused, abort: () => aborted.abort() };
   }
 
   #overHttp1({ method, path, headers, hasBody }: BackendRequest): BackendCall {

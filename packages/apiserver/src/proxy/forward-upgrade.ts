@@ -4,7 +4,7 @@
  */
 import { serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
-import type { Backend, BackendRequest, BackendResponse } from "./backend.ts";
+import type { Backend, BackendRequest, BackendResponse, BackendSwitch } from "./backend.ts";
 import { joinConnections } from "./join-connections.ts";
 import { sendResponse } from "./send-response.ts";
 
@@ -16,7 +16,7 @@ export async function forwardUpgrade(
   rewrite?: (response: BackendResponse) => BackendResponse | Promise<BackendResponse>,
 ): Promise<void> {
   const { upgrade } = exchange.headers;
-  const result = await backend.upgrade({
+  const result = await upgradeFor(exchange, backend, {
     ...asked,
     headers: { ...asked.headers, connection: "Upgrade", upgrade },
   });
@@ -40,6 +40,23 @@ export async function forwardUpgrade(
   };
   client.socket.write(switchingHead(result.rawHeaders), "latin1");
   await joinConnections(client, result);
+}
+
+/** As `Backend.upgrade`, but rejects when the client's request ends first: a server may never respond. */
+export async function upgradeFor(
+  exchange: Exchange,
+  backend: Backend,
+  asked: BackendRequest,
+): Promise<BackendSwitch | BackendResponse> {
+  const gone = new AbortController();
+  const leave = (): void => gone.abort();
+  if (exchange.isClosed) leave();
+  exchange.sink.on("close", leave);
+  try {
+    return await backend.upgrade(asked, gone.signal);
+  } finally {
+    exchange.sink.off("close", leave);
+  }
 }
 
 function switchingHead(rawHeaders: readonly string[]): string {

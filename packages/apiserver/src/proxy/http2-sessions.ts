@@ -5,6 +5,7 @@
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
+  type ClientSessionRequestOptions,
   connect,
   type OutgoingHttpHeaders,
 } from "node:http2";
@@ -30,9 +31,13 @@ class Session {
   #heard = 0;
   #idleLooks = 0;
   #isAsked = false;
+  #isRetired: boolean;
 
-  constructor(socket: Duplex, gone: (session: Session) => void) {
+  constructor(socket: Duplex, isRetired: boolean, gone: (session: Session) => void) {
     this.#socket = socket;
+    this.#isRetired = isRetired;
+    // Safety: before Node's own listener, which takes a reset after a GOAWAY for the good end of all streams.
+    socket.on("error", (error) => this.connection.destroy(error));
     this.connection = connect("https://backend", {
       createConnection: () => socket,
       settings: {
@@ -63,11 +68,19 @@ class Session {
     return !closed && !destroyed && this.#streams < this.#streamsMax;
   }
 
-  request(headers: OutgoingHttpHeaders, endStream: boolean): ClientHttp2Stream {
-    const stream = this.connection.request(headers, { endStream });
+  request(headers: OutgoingHttpHeaders, options: ClientSessionRequestOptions): ClientHttp2Stream {
+    const stream = this.connection.request(headers, options);
     this.#streams++;
-    stream.once("close", () => this.#streams--);
+    stream.once("close", () => {
+      if (--this.#streams === 0 && this.#isRetired) this.connection.close();
+    });
     return stream;
+  }
+
+  /** Closes only after the last stream, since a closing connection can't be pinged. */
+  retire(): void {
+    this.#isRetired = true;
+    if (this.#streams === 0) this.connection.close();
   }
 
   #look(): void {
@@ -94,6 +107,7 @@ class Session {
 /** The connections to one server. */
 export class Http2Sessions {
   readonly #sessions = new Set<Session>();
+  #isRetired = false;
 
   /** A connection with a free stream; undefined where a new connection is needed. */
   free(): Session | undefined {
@@ -103,17 +117,19 @@ export class Http2Sessions {
 
   /** Adds a connection that speaks HTTP/2. */
   add(socket: Duplex): Session {
-    const session = new Session(socket, (gone) => this.#sessions.delete(gone));
+    const session = new Session(socket, this.#isRetired, (gone) => this.#sessions.delete(gone));
     this.#sessions.add(session);
     return session;
   }
 
   /** Each ends with its last request. */
   retire(): void {
-    for (const { connection } of [...this.#sessions]) connection.close();
+    this.#isRetired = true;
+    for (const session of [...this.#sessions]) session.retire();
   }
 
   close(): void {
-    for (const { connection } of [...this.#sessions]) connection.destroy();
+    // Without an error its streams would look complete.
+    for (const { connection } of [...this.#sessions]) connection.destroy(new Error("the client is closed"));
   }
 }

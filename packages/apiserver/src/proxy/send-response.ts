@@ -40,6 +40,8 @@ function pump(exchange: Exchange, { body, isWhole }: BackendResponse, sink: Resp
     sink.on("drain", flow);
     sink.on("close", gone);
     guardStream(body).on("data", (chunk: Buffer) => {
+      // A stop has ended the response; over HTTP/1.1 a write would now be an uncaught error.
+      if (sink.writableEnded) return;
       exchange.bytesSent += chunk.length;
       if (!sink.write(chunk)) body.pause();
     });

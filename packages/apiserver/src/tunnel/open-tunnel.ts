@@ -5,7 +5,7 @@
 import { badRequest, forbiddenAccess, StatusError } from "@quorate/object";
 import { PROTOCOL_VERSION_HEADER, SPDY_PROTOCOL } from "@quorate/streams";
 import type { BackendSwitch } from "../proxy/backend.ts";
-import { forwardUpgrade } from "../proxy/forward-upgrade.ts";
+import { forwardUpgrade, upgradeFor } from "../proxy/forward-upgrade.ts";
 import { requestHeaders } from "../proxy/forwarded-headers.ts";
 import { sendResponse } from "../proxy/send-response.ts";
 import type { ResourceRequest } from "../resource-request.ts";
@@ -86,12 +86,9 @@ export async function requestSpdy(
     },
     hasBody: false,
   };
-  const result = await kubelet
-    .backend()
-    .upgrade(asked)
-    .catch((error: unknown) => {
-      throw dialFailure(error, kubelet.authority);
-    });
+  const result = await upgradeFor(exchange, kubelet.backend(), asked).catch((error: unknown) => {
+    throw dialFailure(error, kubelet.authority);
+  });
   if (!("status" in result)) return result;
   await sendResponse(exchange, result);
   return undefined;
