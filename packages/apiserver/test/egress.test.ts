@@ -4,11 +4,15 @@ import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createServer as createTlsServer } from "node:tls";
 import { Server as GrpcServer, ServerCredentials, type ServerDuplexStream } from "@grpc/grpc-js";
 import test, { type ExecutionContext } from "ava";
+import { egressConnect } from "../src/egress/egress-connect.ts";
 import type { EgressSettings } from "../src/egress/egress-settings.ts";
 import { PACKET, type Packet, packet, readPacket } from "../src/egress/konnectivity-packets.ts";
+import { Dialler } from "../src/proxy/backend-address.ts";
 import { ApiClient } from "./support/api-client.ts";
+import { issueCa, issueCertificate } from "./support/certificates.ts";
 import { startFakeKubelet } from "./support/fake-kubelet.ts";
 import { PODS } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
@@ -87,34 +91,60 @@ test("nodes are reached through a proxy that knows CONNECT, over a socket", (t) 
     return { protocol: "HTTPConnect", at: { path } };
   }));
 
-test("nodes are reached through konnectivity's gRPC", (t) =>
-  readsLog(t, async (port) => {
-    const path = await socketPath(t);
-    const proxy = new GrpcServer();
-    const serve = (call: ServerDuplexStream<Packet, Buffer>) => {
-      let target: Socket | undefined;
-      call.on("data", ({ type, fields }: Packet) => {
-        if (type === PACKET.DIAL_REQ) {
-          const random = [3, Number(fields.get(3))] as const;
-          target = reach(String(fields.get(2)), port);
-          target?.on("data", (data) =>
-            call.write(
-              packet(PACKET.DATA, [
-                [1, 7],
-                [3, data],
-              ]),
-            ),
-          );
-          target?.on("error", () => {});
-          call.write(packet(PACKET.DIAL_RSP, [target ? [2, 7] : [1, "no such target"], random]));
-        } else if (type === PACKET.DATA) target?.write(fields.get(3) as Buffer);
-        else if (type === PACKET.CLOSE_REQ) call.write(packet(PACKET.CLOSE_RSP, [[2, 7]]), () => call.end());
-      });
-      call.on("error", () => {});
-      call.on("cancelled", () => target?.destroy());
-    };
-    proxy.register("/ProxyService/Proxy", serve, (bytes: Buffer) => bytes, readPacket, "bidi");
-    await new Promise((bound) => proxy.bindAsync(`unix:${path}`, ServerCredentials.createInsecure(), bound));
-    t.teardown(() => proxy.forceShutdown());
-    return { protocol: "GRPC", at: { path } };
-  }));
+async function grpcProxy(t: ExecutionContext, port: number): Promise<EgressSettings> {
+  const path = await socketPath(t);
+  const proxy = new GrpcServer();
+  const serve = (call: ServerDuplexStream<Packet, Buffer>) => {
+    let target: Socket | undefined;
+    call.on("data", ({ type, fields }: Packet) => {
+      if (type === PACKET.DIAL_REQ) {
+        const random = [3, Number(fields.get(3))] as const;
+        target = reach(String(fields.get(2)), port);
+        target?.on("data", (data) =>
+          call.write(
+            packet(PACKET.DATA, [
+              [1, 7],
+              [3, data],
+            ]),
+          ),
+        );
+        target?.on("error", () => {}).on("end", () => call.write(packet(PACKET.CLOSE_RSP, [[2, 7]])));
+        call.write(packet(PACKET.DIAL_RSP, [target ? [2, 7] : [1, "no such target"], random]));
+      } else if (type === PACKET.DATA) target?.write(fields.get(3) as Buffer);
+      else if (type === PACKET.CLOSE_REQ) call.write(packet(PACKET.CLOSE_RSP, [[2, 7]]), () => call.end());
+    });
+    call.on("error", () => {});
+    call.on("cancelled", () => target?.destroy());
+  };
+  proxy.register("/ProxyService/Proxy", serve, (bytes: Buffer) => bytes, readPacket, "bidi");
+  await new Promise((bound) => proxy.bindAsync(`unix:${path}`, ServerCredentials.createInsecure(), bound));
+  t.teardown(() => proxy.forceShutdown());
+  return { protocol: "GRPC", at: { path } };
+}
+
+test("nodes are reached through konnectivity's gRPC", (t) => readsLog(t, (port) => grpcProxy(t, port)));
+
+test("a slow reader gets a node's last bytes through gRPC, and then the connection closes", async (t) => {
+  const { cert, key } = await issueCertificate(await issueCa("nodes"), "CN=node");
+  const node = await listening(
+    t,
+    createTlsServer({ cert, key }, (socket) => socket.end("last words")),
+    0,
+  );
+  const { port } = node.address() as AddressInfo;
+  const transport = await egressConnect(await grpcProxy(t, port))!(NODE_ADDRESS, port);
+  const [ended, closed] = [once(transport, "end"), once(transport, "close")];
+  const tls = { skipsVerification: true };
+  const socket = await new Dialler({ host: NODE_ADDRESS, port, tls, connect: async () => transport }).dial(
+    [],
+  );
+  await ended;
+  // A transport that closes by itself does so before the reader comes.
+  if (!transport.allowHalfOpen) await closed;
+  let heard = "";
+  socket.on("data", (piece) => {
+    heard += piece;
+  });
+  await closed;
+  t.is(heard, "last words");
+});

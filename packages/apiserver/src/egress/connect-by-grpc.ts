@@ -25,10 +25,12 @@ class ProxiedConnection extends Duplex {
   readonly #call: ClientDuplexStream<Buffer, Packet>;
   #id = 0;
   #isOpen = false;
+  #isOver = false;
   #settle: (failure?: Error) => void = () => {};
 
   constructor({ path }: EgressSocket, target: string) {
-    super({ allowHalfOpen: false });
+    // Safety: its user closes it. A TLS socket on top is destroyed with it, and would lose what is unread.
+    super({ allowHalfOpen: true });
     this.#client = connectToPlugin(path, { "grpc-node.flow_control_window": WINDOW_BYTES });
     this.#call = this.#client.makeBidiStreamRequest(
       "/ProxyService/Proxy",
@@ -63,6 +65,10 @@ class ProxiedConnection extends Duplex {
   }
 
   override _write(bytes: Buffer, _encoding: BufferEncoding, written: (error?: Error | null) => void): void {
+    if (this.#isOver) {
+      written();
+      return;
+    }
     const data = packet(PACKET.DATA, [
       [1, this.#id],
       [3, bytes],
@@ -71,7 +77,8 @@ class ProxiedConnection extends Duplex {
   }
 
   override _final(done: () => void): void {
-    this.#call.write(packet(PACKET.CLOSE_REQ, [[1, this.#id]]), () => done());
+    if (this.#isOver) done();
+    else this.#call.write(packet(PACKET.CLOSE_REQ, [[1, this.#id]]), () => done());
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
@@ -95,6 +102,7 @@ class ProxiedConnection extends Duplex {
   }
 
   #over(): void {
+    this.#isOver = true;
     this.#settle(new Error("the proxy ended the connection"));
     if (!this.readableEnded && !this.destroyed) this.push(null);
   }
