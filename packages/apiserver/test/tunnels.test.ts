@@ -120,6 +120,15 @@ test("today's WebSocket protocol reaches kubelets as it is, and older ones trans
   t.deepEqual([...kubelets.old.clients], ["api-server"]);
 });
 
+test.serial("a translated command gets all input that its client sent before closing", async (t) => {
+  const input = t.context.kubelets.old.nextInput();
+  const webSocket = openWebSocket(t.context, `old/exec?${ALL}&command=tar`, "v5.channel.k8s.io");
+  await once(webSocket, "open");
+  webSocket.send(Buffer.concat([Buffer.of(0), Buffer.alloc(100_000, "a")]));
+  webSocket.close();
+  t.is((await input).length, 100_000);
+});
+
 test("a command over SPDY is joined with its kubelet", async (t) => {
   const connection = await openSpdy(t.context, `old/exec?${ALL}&command=say`, "v4.channel.k8s.io");
   const options = { stdin: true, stdout: true, stderr: true, tty: false };

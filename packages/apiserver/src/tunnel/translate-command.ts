@@ -31,6 +31,8 @@ import { headerOf, requestSpdy } from "./open-tunnel.ts";
 const PING_MS = 5_000;
 /** Bound: the size of a kubelet's exit status message. */
 const STATUS_BYTES_MAX = 64 * 1024;
+/** Bound: how long a command may take to read the input that its client has left behind. */
+const INPUT_MS = 30_000;
 
 /** The options negotiated with the client. */
 export interface TranslatedCommand {
@@ -67,7 +69,6 @@ export async function translateCommand(
   exchange.endWell = () => channels.close();
   // Compat: an empty message on the first channel of ours tells clients that the connection is established.
   channels.send(options.stdout ? CHANNEL.STDOUT : CHANNEL.ERROR, Buffer.alloc(0), () => {});
-  void channels.closed.then(() => connection.close());
   const reportsSuccess = headerOf(agreed, PROTOCOL_VERSION_HEADER) === SPDY_COMMAND_PROTOCOLS[0];
   const status = await run(connection, channels, options, reportsSuccess).catch((error: unknown) =>
     statusText(failureStatus(messageOf(error)), true),
@@ -88,6 +89,7 @@ async function run(
   const command: OpenedCommand = await openCommand(connection, options);
   const { stdin, stdout, stderr, resize, error } = command;
   if (stdin !== undefined) channels[CHANNEL.STDIN]!.pipe(stdin);
+  void closed.then(() => inputSent(stdin)).then(() => connection.close());
   if (resize !== undefined) channels[CHANNEL.RESIZE]!.pipe(resize);
   else channels[CHANNEL.RESIZE]!.resume();
   const [said] = await Promise.all([
@@ -106,6 +108,12 @@ async function passed(from: Readable | undefined, to: Writable, closed: Promise<
   if (from === undefined) return;
   from.pipe(to);
   await Promise.race([finished(to, { readable: false }).catch(() => {}), closed]);
+}
+
+/** Compat: clients copy a file into a container by sending it and closing, without awaiting the status. */
+async function inputSent(stdin: Writable | undefined): Promise<void> {
+  if (stdin === undefined) return;
+  await finished(stdin, { readable: false, signal: AbortSignal.timeout(INPUT_MS) }).catch(() => {});
 }
 
 async function lastWord(error: Readable): Promise<string> {

@@ -22,6 +22,8 @@ export interface FakeKubelet {
   readonly asked: string[];
   /** The common names of certificates that were shown. */
   readonly clients: Set<string>;
+  /** Resolves with all input of the next command that is started; "" if it never gets its streams. */
+  nextInput(): Promise<string>;
   /** Ends the connections that are open. */
   cut(): void;
   close(): void;
@@ -47,6 +49,7 @@ export async function startFakeKubelet(
   const asked: string[] = [];
   const clients = new Set<string>();
   const sockets = new Set<Socket>();
+  let onInput = (_input: string): void => {};
   const server = createServer({ cert, key, ca, requestCert: true, rejectUnauthorized: false });
   server.on("secureConnection", (socket) => {
     clients.add(String(socket.getPeerCertificate().subject?.CN));
@@ -70,9 +73,10 @@ export async function startFakeKubelet(
     const has = (name: string) => searchParams.get(name) === "1";
     const options = { stdin: has("input"), stdout: has("output"), stderr: has("error"), tty: has("tty") };
     const streams = await acceptCommand(upgrade, options);
-    if (streams === undefined) return;
+    if (streams === undefined) return onInput("");
     if (searchParams.get("command") === "hang") return;
     const heard = streams.stdin === undefined ? "" : await text(streams.stdin);
+    onInput(heard);
     streams.stdout?.write(heard.toUpperCase());
     streams.stderr?.write(searchParams.getAll("command").join("|"));
     await streams.finish(exitStatus(3));
@@ -86,6 +90,10 @@ export async function startFakeKubelet(
     port: (server.address() as AddressInfo).port,
     asked,
     clients,
+    nextInput: () =>
+      new Promise((resolve) => {
+        onInput = resolve;
+      }),
     cut,
     close: () => {
       cut();
