@@ -7,10 +7,13 @@ import type { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { guardStream } from "@quorate/base";
-import type { WebSocket, WebSocketServer } from "ws";
+import type { ServerOptions, WebSocket, WebSocketServer } from "ws";
 import { listedIn, type UpgradeRequest } from "../upgrade.ts";
 import { loadWs } from "./load-ws.cjs";
 import { MessageCutter, PIECE_BYTES_MAX } from "./message-cutter.ts";
+
+/** Bound: how long a client may take to read what was sent before the close, such as an exit status. */
+const CLOSE_MS = 10 * 60_000;
 
 /** The WebSockets whose latest `message` was a non-final chunk. */
 const unfinished = new WeakSet<WebSocket>();
@@ -18,13 +21,16 @@ const agreed = new WeakMap<IncomingMessage, string>();
 let server: WebSocketServer | undefined;
 
 function createServer(): WebSocketServer {
-  const created = new (loadWs().WebSocketServer)({
+  // The library's types lack `closeTimeout`.
+  const options: ServerOptions & { readonly closeTimeout: number } = {
+    closeTimeout: CLOSE_MS,
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
     maxPayload: PIECE_BYTES_MAX,
     skipUTF8Validation: true,
-  });
+  };
+  const created = new (loadWs().WebSocketServer)(options);
   // The library rejects subprotocols with a slash, which tunnels use, so none are passed to it.
   return created.on("headers", (headers, request) => {
     const protocol = agreed.get(request);

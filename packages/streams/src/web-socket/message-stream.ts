@@ -65,12 +65,22 @@ export function sendMessage(
   if (!isLate) written();
 }
 
-/** Closes gracefully, and forcibly after a timeout. */
+/**
+ * Closes gracefully, and forcibly after a timeout. That waits for a slow peer to take what was sent, up to
+ * the `closeTimeout` of the WebSocket.
+ */
 export function closeWebSocket(webSocket: WebSocket): void {
   if (webSocket.readyState === webSocket.CLOSED) return;
   webSocket.close(GOOD_END);
   // Incoming data is still read, or the close frame would never be seen.
   if (webSocket.isPaused) webSocket.resume();
-  const timer = setTimeout(() => webSocket.terminate(), LINGER_MS).unref();
+  const linger = (): NodeJS.Timeout => {
+    const isSent = webSocket.bufferedAmount === 0;
+    return setTimeout(() => {
+      if (isSent) webSocket.terminate();
+      else timer = linger();
+    }, LINGER_MS).unref();
+  };
+  let timer = linger();
   webSocket.once("close", () => clearTimeout(timer));
 }
