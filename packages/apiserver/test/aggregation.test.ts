@@ -223,6 +223,8 @@ test.serial("what it keeps in a namespace can be deleted by the member's control
   const boxes = { group: GROUP, version: "v1", resource: "boxes" };
   t.deepEqual(await remote.namespaced(), { known: [boxes], unknown: [] });
   t.deepEqual(await remote.empty(boxes, "default"), []);
+  t.deepEqual(await remote.empty(boxes, "unrouted"), []);
+  t.deepEqual(await remote.empty({ ...boxes, resource: "withdrawn" }, "default"), []);
   const asked = extension.seen.at(-1)!.headers["x-remote-user"];
   t.is(asked, "system:serviceaccount:kube-system:namespace-controller");
   await t.notThrowsAsync(remote.probe(apiService(`v1.${GROUP}`, 1)));

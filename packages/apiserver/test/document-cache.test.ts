@@ -54,3 +54,22 @@ test("a document is kept for a minute, and an older one is given while it is fet
   await turns();
   t.deepEqual(await documents.of(remote), { text: "3" });
 });
+
+test("after a long time without requests, neither an old document nor an old failure is given", async (t) => {
+  const clock = new ManualClock();
+  const bodies = ["", "1", "2"];
+  const send = async () => {
+    const body = bodies.shift()!;
+    if (body === "") throw new Error("away");
+    return { status: 200, headers: {}, bytes: Buffer.from(body) };
+  };
+  const documents = new DocumentCache({ send }, clock, {
+    request: () => ({ path: "/", user: USER, limitMs: 1 }),
+    read: ({ bytes }) => bytes.toString(),
+  });
+  await t.throwsAsync(documents.of(remote), { message: "away" });
+  for (const expected of ["1", "2"]) {
+    clock.advance(3_600_000);
+    t.deepEqual(await Promise.all([documents.of(remote), documents.of(remote)]), [expected, expected]);
+  }
+});

@@ -1,6 +1,7 @@
 /**
  * Caches the discovery and OpenAPI documents of aggregated API servers for a minute. A stale document is
- * served while a new one is fetched, and a failing server is retried with backoff.
+ * served while a new one is fetched, and a failing server is retried with backoff. A result that has been due
+ * for another minute is not served: nothing refreshes it while nobody asks, so it may be of any age.
  */
 import { createHash } from "node:crypto";
 import { type Clock, messageOf } from "@quorate/base";
@@ -49,15 +50,17 @@ class CachedEntry<T> {
   }
 
   async get(): Promise<T> {
-    if (this.#clock.now() >= this.#dueAt) {
+    const overdueMs = this.#clock.now() - this.#dueAt;
+    if (overdueMs >= 0) {
       this.#pending ??= this.#fetch().finally(() => {
         this.#pending = undefined;
       });
       // Avoids an unhandled rejection when no caller waits for it.
       this.#pending.catch(() => {});
     }
+    if (overdueMs >= FRESH_MS) return this.#pending!;
     if (this.#failure !== undefined) throw this.#failure;
-    return this.#cached?.document ?? this.#pending!;
+    return this.#cached!.document;
   }
 
   async #fetch(): Promise<T> {

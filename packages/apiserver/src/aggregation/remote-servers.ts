@@ -42,6 +42,8 @@ const LIMIT_MS = 5_000;
 const DELETION_MS = 60_000;
 /** One of several endpoints may be down; one that responds is enough. */
 const MORE_TRIES = 4;
+/** Compat: the statuses that Kubernetes' namespace controller takes for an unsupported verb. */
+const UNSUPPORTED: ReadonlySet<number> = new Set([404, 405]);
 /** Compat: the user that empties namespaces in Kubernetes; a default role allows it. */
 const NAMESPACE_CONTROLLER: UserInfo = {
   name: "system:serviceaccount:kube-system:namespace-controller",
@@ -101,6 +103,7 @@ export class RemoteServers {
     const about = { user: NAMESPACE_CONTROLLER, limitMs: DELETION_MS };
     const list = async (): Promise<KubernetesObject[]> => {
       const { status, bytes } = await this.#client.send(remote, { ...about, path });
+      if (UNSUPPORTED.has(status)) return [];
       if (status !== 200) throw new Error(`GET ${path}: ${status}`);
       return objectsIn(parseJson(bytes.toString()), "items") as unknown as KubernetesObject[];
     };
@@ -108,7 +111,7 @@ export class RemoteServers {
     if (found.length === 0) return found;
     const all = `${path}?propagationPolicy=Background`;
     const { status } = await this.#client.send(remote, { ...about, method: "DELETE", path: all });
-    if (status === 405) {
+    if (UNSUPPORTED.has(status)) {
       // The server has no deletecollection: delete one by one.
       for (const { metadata } of found) {
         await this.#client.send(remote, { ...about, method: "DELETE", path: `${path}/${metadata.name}` });

@@ -43,10 +43,11 @@ export interface ExtensionServer {
 export async function startExtensionServer({ cert, key }: KeyPair): Promise<ExtensionServer> {
   const seen: IncomingMessage[] = [];
   const state = { isModern: true };
-  const boxes = new Set(["one", "two"]);
+  const boxes = { default: new Set(["one", "two"]), unrouted: new Set(["one"]) };
   const serve = (request: IncomingMessage, response: ServerResponse): void => {
     seen.push(request);
-    if (request.url!.includes("/boxes")) answerBoxes(request, response, boxes);
+    const namespace = request.url!.includes("/unrouted/") ? "unrouted" : "default";
+    if (request.url!.includes("/boxes")) answerBoxes(request, response, boxes[namespace]);
     else answer(request, response, state.isModern);
   };
   const server = createSecureServer({ cert, key, allowHTTP1: true }, serve as never).listen(0, "127.0.0.1");
@@ -81,8 +82,10 @@ function answerBoxes(
 ): void {
   const name = /\/boxes\/([^?]+)/.exec(url)?.[1];
   const isRefused = method === "DELETE" && name === undefined;
+  // As a server whose router has no entry for it, where `k8s.io/apiserver` says 405.
+  const refusal = url.includes("/namespaces/unrouted/") ? 404 : 405;
   if (method === "DELETE") boxes.delete(name ?? "");
-  response.writeHead(isRefused ? 405 : 200, { "content-type": "application/json" });
+  response.writeHead(isRefused ? refusal : 200, { "content-type": "application/json" });
   response.end(JSON.stringify({ items: [...boxes].map((box) => ({ metadata: { name: box } })) }));
 }
 
@@ -115,6 +118,6 @@ function answer({ url = "", headers }: IncomingMessage, response: ServerResponse
     response.writeHead(200, { "content-type": "application/json" });
     response.write('{"type":"ADDED","object":{}}\n');
   } else if (url.endsWith("/elsewhere")) response.writeHead(307, { location: "https://elsewhere/" }).end();
-  else if (url.startsWith(`${ROOT}/`)) send({ url, headers });
+  else if (url.startsWith(`${ROOT}/`) && !url.endsWith("/withdrawn")) send({ url, headers });
   else response.writeHead(404).end();
 }
