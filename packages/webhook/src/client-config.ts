@@ -10,7 +10,7 @@ import type { Connect } from "./http/http-proxy.ts";
 import { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
 import type { WebhookCredentials } from "./webhook-credentials.ts";
 
-/** Bound: cached connection pools; the oldest is evicted. */
+/** Bound: cached connection pools; the oldest is closed, once its calls have ended. */
 const SERVERS_MAX = 256;
 const HTTPS_PORT = 443;
 
@@ -52,7 +52,7 @@ interface CachedClient {
 export class ConfiguredWebhooks {
   readonly #services: Pick<ObjectLookup, "find">;
   readonly #options: ConfiguredWebhooksOptions;
-  readonly #servers = new BoundedCache<string, WebhookClient>(SERVERS_MAX, (server) => server.close());
+  readonly #servers = new BoundedCache<string, WebhookClient>(SERVERS_MAX, (server) => server.retire());
   readonly #cached = new WeakMap<object, CachedClient>();
 
   constructor(services: Pick<ObjectLookup, "find">, options: ConfiguredWebhooksOptions = {}) {

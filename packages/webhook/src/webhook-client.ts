@@ -182,6 +182,11 @@ export class WebhookClient {
     return headerLines([["authorization", this.#credentials.authorization]]);
   }
 
+  /** Connections end with the last request on them. */
+  retire(): void {
+    this.#pool.retire();
+  }
+
   close(): void {
     this.#pool.close();
   }

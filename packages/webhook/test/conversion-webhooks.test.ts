@@ -114,3 +114,16 @@ test("a service can be reached at its endpoints, and keeps its name", async (t) 
     message: 'Post "https://other.system.svc:443/?timeout=1s": no endpoints available',
   });
 });
+
+test("a call in flight survives the eviction of its server's connections", async (t) => {
+  const { clientConfig } = await webhook(t);
+  const webhooks = new ConfiguredWebhooks({ find: async () => undefined });
+  t.teardown(() => webhooks.close());
+  const client = await webhooks.clientOf(clientConfig);
+  const call = client.post('{"request":{"objects":[]}}', 10_000);
+  // Never dialled.
+  for (let port = 1; port <= 256; port++) void webhooks.clientOf({ url: `http://127.0.0.1:${port}/` });
+  await t.notThrowsAsync(call);
+  t.is(client.connections, 0);
+  t.not(await webhooks.clientOf(clientConfig), client);
+});

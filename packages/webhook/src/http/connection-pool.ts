@@ -83,11 +83,17 @@ export class ConnectionPool {
   #session: Buffer | undefined;
   /** Cached, since parsing certificates is slow. */
   #context: SecureContext | undefined;
-  isClosed = false;
+  #isRetired = false;
+  #isClosed = false;
 
   constructor(target: PoolTarget) {
     this.#target = target;
     this.#address = hostPort(target);
+  }
+
+  /** Closed or retired: new requests belong to another pool. */
+  get isClosed(): boolean {
+    return this.#isClosed || this.#isRetired;
   }
 
   /** Connections that are open now, busy or not. */
@@ -122,7 +128,7 @@ export class ConnectionPool {
         connection: undefined,
         isRepeated: false,
       };
-      if (this.isClosed) this.#fail(exchange, new TransportError("connect", "the client is closed"));
+      if (this.#isClosed) this.#fail(exchange, new TransportError("connect", "the client is closed"));
       else {
         const connection = this.#idle.pop();
         if (connection === undefined) this.#wait(exchange);
@@ -142,9 +148,15 @@ export class ConnectionPool {
     for (const connection of this.#idle.splice(0)) connection.destroy();
   }
 
+  /** From now on no connection is kept idle; requests in flight go on. */
+  retire(): void {
+    this.#isRetired = true;
+    for (const connection of this.#idle.splice(0)) connection.destroy();
+  }
+
   /** Ends all connections; whatever waits fails. */
   close(): void {
-    this.isClosed = true;
+    this.#isClosed = true;
     const error = new Error("the client is closed");
     for (const exchange of this.#waiting) this.#fail(exchange, new TransportError("connect", error.message));
     for (const connection of this.#open) connection.abort(error);
@@ -165,7 +177,7 @@ export class ConnectionPool {
         exchange.resolve(response);
       },
       failed: (error, isStale) => {
-        if (isStale && !exchange.isRepeated && !this.isClosed) {
+        if (isStale && !exchange.isRepeated && !this.#isClosed) {
           exchange.isRepeated = true;
           this.#wait(exchange);
         } else this.#fail(exchange, transportError("exchange", error, this.#address));
@@ -186,7 +198,7 @@ export class ConnectionPool {
       this.#dialMore();
       return;
     }
-    if (idleMs > 0 && !this.isClosed) {
+    if (idleMs > 0 && !this.#isClosed) {
       for (const exchange of this.#waiting) {
         this.#waiting.delete(exchange);
         this.#carry(connection, exchange);
@@ -203,7 +215,7 @@ export class ConnectionPool {
 
   #dialMore(): void {
     const most = this.isUnreachable ? 1 : DIALS_MAX;
-    while (!this.isClosed && this.#dials < Math.min(most, this.#waiting.size)) {
+    while (!this.#isClosed && this.#dials < Math.min(most, this.#waiting.size)) {
       this.#dials++;
       if (!this.isUnreachable) this.#dial();
       else {
@@ -214,7 +226,7 @@ export class ConnectionPool {
   }
 
   #dial(): void {
-    if (this.isClosed || this.#waiting.size === 0) {
+    if (this.#isClosed || this.#waiting.size === 0) {
       this.#dials--;
       return;
     }
