@@ -9,6 +9,7 @@ import { ApiClient } from "@quorate/client/api-client";
 import { findCluster } from "@quorate/client/find-cluster";
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
+import { reverted } from "../src/commands/undo/kind-rules.ts";
 import { runUndo } from "../src/commands/undo/run-undo.ts";
 import { listCertificates, recordIssued, revoke, unrevoke } from "../src/commands/user/user-certificates.ts";
 import { startControlPlane } from "../src/index.ts";
@@ -150,6 +151,25 @@ test("undo says what it can't bring back: a Pod's spec, and what a deletion had 
   await admin.call("PUT", `${pods}/b`, { ...leaving, metadata: { ...leaving.metadata, finalizers: [] } });
   t.regex(await undo("pod/b", { ...asOf(leaving), dryRun: true }), /pod\/b was already being deleted/);
   t.notRegex(await undo("pod/b", { ...asOf(changed), dryRun: true }), /already being deleted/);
+});
+
+test("a repeated undo leaves the token and the binding that controllers gave to what came back", (t) => {
+  const resource = { group: "", apiVersion: "v1", kind: "", isNamespaced: true };
+  const secret = (uid: string) => ({
+    metadata: { uid, annotations: { "kubernetes.io/service-account.uid": uid } },
+    type: "kubernetes.io/service-account-token",
+    data: { token: uid },
+  });
+  const claim = (uid: string) => ({
+    metadata: {
+      uid,
+      annotations: { "pv.kubernetes.io/bind-completed": "yes", "volume.kubernetes.io/selected-node": uid },
+    },
+  });
+  for (const [plural, make] of Object.entries({ secrets: secret, persistentvolumeclaims: claim })) {
+    const [object, current] = [make("old"), make("new")] as unknown as [KubernetesObject, KubernetesObject];
+    t.like(reverted({ resource: { ...resource, plural }, object }, current), current);
+  }
 });
 
 test("a revoked certificate loses its watches and is rejected until it is unrevoked", async (t) => {

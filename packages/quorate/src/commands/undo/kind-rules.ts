@@ -32,7 +32,13 @@ const SERVER_FIELDS = [
   ...["uid", "resourceVersion", "creationTimestamp", "generation", "selfLink", "managedFields"],
   ...["deletionTimestamp", "deletionGracePeriodSeconds"],
 ];
-const ROLLOUT_REVISION = "deployment.kubernetes.io/revision";
+const TOKEN_TYPE = "kubernetes.io/service-account-token";
+/** Written by controllers: a rollout's number, a claim's binding, the account of a token. */
+const ASSIGNED_ANNOTATIONS = [
+  ...["deployment.kubernetes.io/revision", "kubernetes.io/service-account.uid"],
+  ...["pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller"],
+  "volume.kubernetes.io/selected-node",
+];
 const BINDING_ANNOTATIONS = /^(pv\.kubernetes\.io\/(bind-completed|bound-by-controller))$/;
 
 /** The position of a resource in the order of writes. */
@@ -105,7 +111,7 @@ export function recreated(item: Item, notes: string[]): KubernetesObject {
         delete spec.nodeName;
       break;
     case "secrets":
-      if (fieldOf(object, "type") !== "kubernetes.io/service-account-token") break;
+      if (fieldOf(object, "type") !== TOKEN_TYPE) break;
       delete annotations["kubernetes.io/service-account.uid"];
       delete objectIn(object, "data").token;
       notes.push("gets a new token");
@@ -153,13 +159,17 @@ export function reverted(item: Item, current: KubernetesObject): KubernetesObjec
     for (const field of fields) {
       const value = objectIn(from, part)[field];
       if (value === undefined) delete objectIn(to, part)[field];
-      else objectIn(to, part)[field] = value;
+      else (to as JsonObject)[part] = { ...objectIn(to, part), [field]: value };
     }
   };
   copy(object, current, "metadata", ...SERVER_FIELDS, "finalizers", "ownerReferences");
-  if (current.metadata.annotations?.[ROLLOUT_REVISION]) object.metadata.annotations ??= {};
-  copy(object.metadata, current.metadata, "annotations", ROLLOUT_REVISION);
+  copy(object.metadata, current.metadata, "annotations", ...ASSIGNED_ANNOTATIONS);
+  // The server stores no empty map, so one would differ from the current object forever.
+  if (Object.keys(object.metadata.annotations ?? {}).length === 0) delete object.metadata.annotations;
   const name = resourceName(item.resource);
+  if (name === "secrets" && !isSameObject && fieldOf(current, "type") === TOKEN_TYPE) {
+    copy(object, current, "data", "token");
+  }
   if (name === "services" && !isSameObject) copy(object, current, "spec", "clusterIP", "clusterIPs");
   // These can't change, or are assigned after creation.
   const isFixed = /^(pods|persistentvolumeclaims|persistentvolumes)$/.test(name);
