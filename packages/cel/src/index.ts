@@ -54,4 +54,5 @@ export {
 } from "./type/type.ts";
 export { CelError } from "./value/cel-error.ts";
 export { Double } from "./value/number.ts";
+export { parseOpenApiDuration } from "./value/openapi-duration.ts";
 export { toJson } from "./value/to-json.ts";

@@ -5,7 +5,8 @@
 
 import { lookupTable } from "@quorate/base";
 import type { FeatureGates } from "@quorate/base/feature-gates";
-import { parseCidr, parseDuration, parseIp } from "@quorate/object";
+import { parseOpenApiDuration } from "@quorate/cel";
+import { parseCidr, parseIp } from "@quorate/object";
 
 /** Whether a string has a format. */
 export type FormatCheck = (text: string) => boolean;
@@ -30,11 +31,6 @@ const CARDS = [
   "6(?:011|5\\d\\d)\\d{12}|3[47]\\d{13}|3(?:0[0-5]|[68]\\d)\\d{11}|(?:2131|1800|35\\d{3})\\d{11}|6[27]\\d{14}",
 ];
 const CARD = new RegExp(`^(?:${CARDS.join("|")})$`);
-/** Each run of digits is scanned once. */
-const DURATION_PART = /(?<!\d)\d+\s*([A-Za-zµ]+)/g;
-/** Units beyond Go's, by how they begin. */
-const LONG_UNITS = ["nano", "micro", "milli", "sec", "min", "hour", "day", "week"];
-const SHORT_UNITS = new Set(["ns", "us", "µs", "ms", "s", "m", "h", "hr", "d", "w", "wk"]);
 
 /** By name without dashes. */
 const CHECKS: Readonly<Record<string, FormatCheck>> = lookupTable({
@@ -44,7 +40,7 @@ const CHECKS: Readonly<Record<string, FormatCheck>> = lookupTable({
   creditcard: isCard,
   date: isDay,
   datetime: isTime,
-  duration: isDuration,
+  duration: (text) => parseOpenApiDuration(text) !== undefined,
   email: isEmail,
   hexcolor: (text) => /^#?([0-9a-f]{3}|[0-9a-f]{6})$/i.test(text),
   hostname: isHostname,
@@ -98,17 +94,6 @@ function isTime(text: string): boolean {
   const [day = "", clock = ""] = text.toLowerCase().split("t");
   const parts = CLOCK.exec(clock);
   return isDay(day) && parts !== null && parts[1]! <= "23" && parts[2]! <= "59" && parts[3]! <= "59";
-}
-
-/** Go's durations, and words as in `2 hours`. */
-function isDuration(text: string): boolean {
-  if (!Number.isNaN(parseDuration(text))) return true;
-  let found = false;
-  for (const [, word = ""] of text.matchAll(DURATION_PART)) {
-    const unit = word.toLowerCase();
-    found ||= SHORT_UNITS.has(unit) || LONG_UNITS.some((long) => unit.startsWith(long));
-  }
-  return found;
 }
 
 /** An address as mail headers have it, with or without a name before it. */

@@ -265,3 +265,63 @@ test("of very many faults the first are reported, and old ones hide no new one",
   t.is(errorsOf(kind, { whole: Array(70_000).fill({}) }).length, 100);
   t.regex(updateErrors(kind, { a }, { a, b: ["long"] }).join(), /^spec.b\[0]: Too long/);
 });
+
+const ruled = (schema: JsonObject, rule: string) =>
+  kindOf(widgets({ ...schema, "x-kubernetes-validations": [{ rule }] }));
+const INTEGER = { type: "integer" };
+
+test("a field of an immutable object can't become null, or give way to another", (t) => {
+  const kind = ruled(
+    object({ a: { ...INTEGER, nullable: true }, b: INTEGER, "1c": INTEGER }),
+    "self == oldSelf",
+  );
+  t.is(updateErrors(kind, { a: 1, b: 1 }, { a: null, b: 1 }).length, 1);
+  t.is(updateErrors(kind, { b: 1 }, { "1c": 1 }).length, 1);
+});
+
+test("an immutable set or list by keys may change its order, whatever type identifies its items", (t) => {
+  const valuesOf = [
+    [{ type: "number" }, [1, 2, 2.5]],
+    [{ type: "string", format: "date-time" }, ["2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"]],
+    [{ type: "string", format: "duration" }, ["1h", "2h"]],
+    [{ type: "string", format: "byte" }, ["YQ==", "Yg=="]],
+  ] as const;
+  for (const [id, values] of valuesOf) {
+    const set = { items: id, "x-kubernetes-list-type": "set" };
+    const map = {
+      items: object({ id }),
+      "x-kubernetes-list-type": "map",
+      "x-kubernetes-list-map-keys": ["id"],
+    };
+    for (const [schema, list] of [
+      [set, [...values]],
+      [map, values.map((value) => ({ id: value }))],
+    ] as const) {
+      const kind = ruled({ type: "array", ...schema }, "self == oldSelf");
+      t.deepEqual(updateErrors(kind, list, list.toReversed()), []);
+      t.is(updateErrors(kind, [list[0]], [list[1]]).length, 1);
+    }
+  }
+});
+
+test("a rule reads every duration that the format allows", (t) => {
+  const kind = ruled({ type: "string", format: "duration" }, "self == duration('36h')");
+  for (const text of ["36h", "1d12h", "1 Day 12 hours", "2160 min"]) t.deepEqual(errorsOf(kind, text), []);
+  t.regex(errorsOf(kind, "1wk").join(), /failed rule/);
+  t.regex(errorsOf(kind, "1 year").join(), /must be of type duration/);
+});
+
+test("a rule may look into a large map or list once for each of its entries", (t) => {
+  const list = Array.from({ length: 3000 }, (_, at) => ({ at }));
+  const map = Object.fromEntries(list.map((item) => [`k${item.at}`, item]));
+  const item = object({ at: INTEGER });
+  const spec = object({
+    map: { type: "object", additionalProperties: item },
+    list: { type: "array", items: item },
+  });
+  const rules = [
+    "self.map.all(k, self.map[k].at < size(self.map))",
+    "self.list.all(i, i.at < size(self.list))",
+  ];
+  for (const rule of rules) t.deepEqual(errorsOf(ruled(spec, rule), { map, list }), []);
+});

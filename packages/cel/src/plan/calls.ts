@@ -32,8 +32,8 @@ export function planCall(node: Call, args: readonly Planned[]): Planned {
   }
   const cost = callCost(name, only?.id);
   const isPair = args.length === 2 && !withKnownPattern;
-  const evaluate = evaluation(args, run, cost, { isPair, isPaidAfterwards: CHARGED_AFTERWARDS.has(name) });
-  return { kind: "value", run: evaluate };
+  const traits = { isPair, isPaidAfterwards: CHARGED_AFTERWARDS.has(name), readsItems: name !== "size" };
+  return { kind: "value", run: evaluation(args, run, cost, traits) };
 }
 
 /** The overload's implementation, or a runtime dispatcher if the types are dynamic. */
@@ -83,6 +83,8 @@ interface CallTraits {
   /** Compat: of two arguments both are computed, of more only those up to the first error. */
   readonly isPair: boolean;
   readonly isPaidAfterwards: boolean;
+  /** Otherwise the length of a list makes no difference to the time that the call takes. */
+  readonly readsItems: boolean;
 }
 
 /** Compat: a call that fails for its arguments is charged if all of them were computed. */
@@ -94,7 +96,7 @@ function evaluation(
   args: readonly Planned[],
   run: Implementation,
   cost: CostOf | number,
-  { isPair, isPaidAfterwards }: CallTraits,
+  { isPair, isPaidAfterwards, readsItems }: CallTraits,
 ): Evaluate {
   const [first, second] = args.map((arg) => arg.run);
   if (typeof cost === "number" && args.length === 1) {
@@ -103,7 +105,7 @@ function evaluation(
       frame.cost += cost;
       if (frame.cost > frame.limit) return LIMIT_EXCEEDED;
       if (value instanceof CelError) return value;
-      spendOn(value);
+      if (readsItems || !Array.isArray(value)) spendOn(value);
       return counted(run(value));
     };
   }

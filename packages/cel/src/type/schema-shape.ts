@@ -3,16 +3,16 @@
  * sets no limit.
  */
 
-import { lookupTable } from "@quorate/base";
-import { type Int64, objectJson, parseDuration } from "@quorate/object";
+import { type Int64, objectJson } from "@quorate/object";
 import { CelError } from "../value/cel-error.ts";
-import { CelMap, isJsonObject } from "../value/collection.ts";
-import { spend } from "../value/effort.ts";
+import { CelMap, identityOf, isJsonObject, type JsonObject } from "../value/collection.ts";
+import { oncePerRun, spend } from "../value/effort.ts";
 import { JsonStruct } from "../value/json-struct.ts";
 import { KeyedList } from "../value/keyed-list.ts";
 import { doubleOf } from "../value/number.ts";
+import { parseOpenApiDuration } from "../value/openapi-duration.ts";
 import { Optional } from "../value/optional.ts";
-import { Duration, Timestamp } from "../value/time.ts";
+import { Timestamp } from "../value/time.ts";
 import { escapeName } from "./names.ts";
 import type { Field, Shape } from "./shape.ts";
 import {
@@ -156,23 +156,6 @@ function decodeBase64(text: string): Uint8Array | CelError {
     : new CelError(`Invalid byte formatted string ${text}`);
 }
 
-const DURATION_UNITS: Readonly<Record<string, number>> = lookupTable({
-  d: 86_400,
-  day: 86_400,
-  w: 604_800,
-  week: 604_800,
-});
-
-/** Go's durations, and days and weeks. */
-function parseOpenApiDuration(text: string): Duration | undefined {
-  const nanos = parseDuration(text);
-  if (!Number.isNaN(nanos)) return Duration.parse(text);
-  const match = /^(\d+)\s*(d|w|day|week)s?$/.exec(text);
-  return match
-    ? new Duration(BigInt(Number(match[1]) * DURATION_UNITS[match[2]!]!) * 1_000_000_000n)
-    : undefined;
-}
-
 /** RFC 3339, also in lower case, with a blank for the `T`, or without a zone. */
 function parseOpenApiTime(text: string): Timestamp | undefined {
   const upper = text.toUpperCase().replace(" ", "T");
@@ -188,25 +171,35 @@ function listShape(schema: Schema, name: string): Shape | undefined {
   const readItem = element.read;
   const shape = { type: listOf(element.type), maxElements, minBytes: 2, element };
   if (!keyOf && !readItem) return shape;
-  const read = (json: unknown) => {
-    if (!Array.isArray(json)) return new CelError("invalid data, expected an array for the provided schema");
+  const toList = (json: unknown[]) => {
     spend(json.length);
     const items = readItem ? json.map((item) => (item === null ? null : readItem(item))) : json;
     return keyOf ? KeyedList.withKey(items, keyOf) : items;
   };
+  const listIn = oncePerRun(toList, (list) => list.length);
+  const read = (json: unknown) =>
+    Array.isArray(json)
+      ? listIn(json)
+      : new CelError("invalid data, expected an array for the provided schema");
   return { ...shape, read };
 }
 
 /** What identifies items of a set or of a map by fields. */
 function keyOfItems(schema: Schema): ((item: unknown) => unknown) | undefined {
   const type = schema["x-kubernetes-list-type"];
-  if (type === "set") return (item) => (typeof item === "object" ? String(item) : item);
+  if (type === "set") return scalarKey;
   if (type !== "map") return undefined;
   const names = (schema["x-kubernetes-list-map-keys"] ?? []).map((key) => escapeName(key) ?? key);
   return (item) => {
-    const values = names.map((name) => (item instanceof JsonStruct ? item.get(name) : undefined));
+    const values = names.map((name) => (item instanceof JsonStruct ? scalarKey(item.get(name)) : undefined));
     return values.length === 1 ? values[0] : objectJson(values);
   };
+}
+
+/** Whole doubles, times and bytes are objects, which a `Map` tells apart even where they are equal. */
+function scalarKey(value: unknown): unknown {
+  const key = identityOf(value);
+  return typeof key === "object" ? String(key) : key;
 }
 
 function mapShape(schema: Schema, name: string): Shape | undefined {
@@ -219,14 +212,16 @@ function mapShape(schema: Schema, name: string): Shape | undefined {
   const shape = { type: mapOf(STRING, element.type), maxElements, minBytes: 2, element };
   const readValue = element.read;
   if (!readValue) return shape;
-  const read = (json: unknown) => {
-    if (!isJsonObject(json)) return new CelError("invalid data, expected a map for the provided schema");
+  const toMap = (json: JsonObject) => {
     const map = new CelMap();
     const entries = Object.entries(json);
     spend(entries.length);
     for (const [key, value] of entries) map.set(key, value === null ? null : readValue(value));
     return map;
   };
+  const mapIn = oncePerRun(toMap, (map) => map.size);
+  const read = (json: unknown) =>
+    isJsonObject(json) ? mapIn(json) : new CelError("invalid data, expected a map for the provided schema");
   return { ...shape, read };
 }
 
@@ -242,7 +237,8 @@ function objectShape(schema: Schema, name: string): Shape {
       untypedKeys.add(key);
       continue;
     }
-    if (written !== undefined) fields.set(written, { key, shape });
+    if (written === undefined) untypedKeys.add(key);
+    else fields.set(written, { key, shape });
     if (required.has(key) && property.default === undefined) {
       minBytes += Buffer.byteLength(key) + shape.minBytes + 4;
     }

@@ -22,7 +22,7 @@ export interface Shape {
   readonly element?: Shape;
   /** Of an object, by their names in expressions. */
   readonly fields?: ReadonlyMap<string, Field>;
-  /** The properties of an object that have no type, which expressions can't read. */
+  /** The properties of an object that expressions can't read: they have no type, or no usable name. */
   readonly untypedKeys?: ReadonlySet<string>;
   /** Converts the JSON to a CEL value; absent if it already is one. */
   readonly read?: (json: unknown) => unknown;

@@ -3,6 +3,7 @@
  * made (its keys may be numbers), and an object with a schema. Lists are always arrays.
  */
 import { Boxed, MAP, type Type } from "../type/type.ts";
+import { oncePerRun } from "./effort.ts";
 import { isInt, Uint } from "./number.ts";
 
 /** A map that is no plain JSON object. */
@@ -10,7 +11,7 @@ export abstract class MapValue extends Boxed {
   abstract get size(): number;
   /** The value at a key, `undefined` where there is none. */
   abstract get(key: unknown): unknown;
-  abstract keys(): unknown[];
+  abstract keys(): readonly unknown[];
 
   override get type(): Type {
     return MAP;
@@ -44,10 +45,12 @@ export function isMap(value: unknown): value is MapValue | JsonObject {
 /** A map that an expression made. Numbers that are equal are one key, whatever their type. */
 export class CelMap extends MapValue {
   readonly #entries = new Map<unknown, { readonly key: unknown; readonly value: unknown }>();
+  #keys: readonly unknown[] | undefined;
 
   /** Sets or replaces an entry. Only while the map is being made. */
   set(key: unknown, value: unknown): void {
     this.#entries.set(identityOf(key), { key, value });
+    this.#keys = undefined;
   }
 
   get size(): number {
@@ -58,8 +61,9 @@ export class CelMap extends MapValue {
     return this.#entries.get(identityOf(key))?.value;
   }
 
-  keys(): unknown[] {
-    return Array.from(this.#entries.values(), ({ key }) => key);
+  keys(): readonly unknown[] {
+    this.#keys ??= Array.from(this.#entries.values(), ({ key }) => key);
+    return this.#keys;
   }
 }
 
@@ -81,12 +85,14 @@ export function entryOf(map: MapValue | JsonObject, key: unknown): unknown {
   return typeof key === "string" && Object.hasOwn(map, key) ? map[key] : undefined;
 }
 
+const keysOfJson = oncePerRun<JsonObject, readonly string[]>(Object.keys, (keys) => keys.length);
+
 /** The keys of a map of any form, in its order. */
-export function keysOf(map: MapValue | JsonObject): unknown[] {
-  return map instanceof MapValue ? map.keys() : Object.keys(map);
+export function keysOf(map: MapValue | JsonObject): readonly unknown[] {
+  return map instanceof MapValue ? map.keys() : keysOfJson(map);
 }
 
 /** The number of a map's entries. */
 export function mapSize(map: MapValue | JsonObject): number {
-  return map instanceof MapValue ? map.size : Object.keys(map).length;
+  return map instanceof MapValue ? map.size : keysOfJson(map).length;
 }

@@ -18,6 +18,29 @@ const TOO_LONG = new CelError("operation cancelled: the expression takes too lon
 let left = STEPS_MAX;
 let depth = 0;
 
+/** Smaller collections are cheaper to go through again than to remember. */
+const REMEMBERED_MIN = 16;
+/** What `oncePerRun` has made in this run, by function and JSON. JSON may change between runs. */
+const remembered = new Map<unknown, Map<object, unknown>>();
+
+/**
+ * `make`, called once in a run for each large list or map. A loop may name one in every turn at no cost, as
+ * in `self.all(k, self[k].size > 0)`, which would otherwise take quadratic time.
+ */
+export function oncePerRun<Json extends object, Made>(
+  make: (json: Json) => Made,
+  sizeOf: (made: Made) => number,
+): (json: Json) => Made {
+  return (json) => {
+    const known = remembered.get(make);
+    if (known?.has(json)) return known.get(json) as Made;
+    const made = make(json);
+    if (depth > 0 && sizeOf(made) >= REMEMBERED_MIN)
+      remembered.set(make, (known ?? new Map()).set(json, made));
+    return made;
+  };
+}
+
 /** Counts steps; throws once a run has none left. */
 export function spend(steps: number): void {
   left -= steps;
@@ -45,5 +68,6 @@ export function withinEffort<Result, Given = void>(
     return TOO_LONG;
   } finally {
     depth--;
+    if (depth === 0 && remembered.size > 0) remembered.clear();
   }
 }

@@ -39,12 +39,17 @@ function areMapsEqual(a: MapValue | JsonObject, b: MapValue | JsonObject): boole
 }
 
 /**
- * Fields that expressions can't read count too: those without a type, and preserved unknown ones. Compat:
- * kube-apiserver passes over an unknown field that only one of two objects of the same size has.
+ * Fields that expressions can't read count too: null ones, those without a type or a name, and preserved
+ * unknown ones. Compat: kube-apiserver passes over an unknown field that only one of two objects of the same
+ * size has.
  */
 function areUntypedFieldsEqual({ json, shape }: JsonStruct, other: JsonStruct): boolean {
   for (const key in json) {
-    if (shape.fields?.has(escapeName(key) ?? key)) continue;
+    const name = escapeName(key) ?? key;
+    if (shape.fields?.has(name)) {
+      if (json[key] === null && other.get(name) !== undefined) return false;
+      continue;
+    }
     const isCompared = Object.hasOwn(other.json, key) || shape.untypedKeys?.has(key);
     if (isCompared && !isSameJson(json[key], ownField(other.json, key))) return false;
   }
