@@ -37,6 +37,7 @@ class NodeMergeType implements MergeType {
   readonly scalar: MergeScalar | undefined;
   readonly list: MergeList | undefined;
   readonly map: MergeMap | undefined;
+  readonly mayChange = true;
   #items: MergeType | undefined;
 
   constructor(node: SchemaNode, keepsAll: boolean, metadata: MergeType, isWhole = node.isEmbedded) {

@@ -149,3 +149,22 @@ test("of more than ten updaters the oldest become one", (t) => {
     "f:spec": { "f:free": { ".": {}, "f:k0": {}, "f:k1": {}, "f:k2": {} } },
   });
 });
+
+test("who owned a part of a list or map that has become atomic owns all of it", (t) => {
+  const version = { ...VERSION, type: { ...VERSION.type, mayChange: true } };
+  const live = objectOf({ selector: { a: "1" }, whole: ["a"] });
+  const parts = { "f:spec": { "f:selector": { "f:a": {} }, "f:whole": { 'v:"a"': {} } } };
+  const entry = { manager: "ann", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" } as const;
+  const ownership: Ownership = [{ ...entry, fieldsV1: parts }];
+  const applied = (by: string, spec: JsonObject) => {
+    const given = { live, config: objectOf(spec), ownership, version, now: NOW, force: false };
+    return done(runSteps(applyConfiguration({ ...given, owner: applier(by) })));
+  };
+  t.throws(() => applied("bob", { selector: { b: "1" }, whole: ["b"] }), { message: /2 conflicts/ });
+  t.deepEqual(applied("ann", { text: "a" }).spec, { text: "a" });
+  const next = objectOf({ selector: { a: "1" }, whole: ["b"] });
+  t.deepEqual(owned(runSteps(trackUpdate(live, next, ownership, version, updater("bob"), NOW))), {
+    ann: { "f:spec": { "f:selector": {} } },
+    bob: { "f:spec": { "f:whole": {} } },
+  });
+});

@@ -22,7 +22,13 @@ import {
   unionOf,
   unionOfAll,
 } from "./field-set.ts";
-import { type MergeVersion, remainingOf, VersionedChanges, versionOf } from "./field-tracker.ts";
+import {
+  type MergeVersion,
+  reconcileOwnership,
+  remainingOf,
+  VersionedChanges,
+  versionOf,
+} from "./field-tracker.ts";
 import { appliedFields } from "./fields-of.ts";
 import {
   compareOwners,
@@ -63,13 +69,15 @@ export type Applied =
 
 /** A step for each pass over the object. Neither `live` nor `config` is changed. Throws ItemError. */
 export function* applyConfiguration(application: Application): Steps<Applied> {
-  const { live, config, ownership, version, owner, now, force } = application;
+  const { live, config, version, owner, now, force } = application;
+  const ownership = reconcileOwnership(application.ownership, version);
   const fields = appliedFields(config, version.type, version.ignored);
   const former = ownership.find((entry) => isOwnedBy(entry, owner));
   yield;
   const merged = mergeValues(live, config, version.type);
   yield;
-  const object = former === undefined ? merged : yield* prune(merged, fields, former, application);
+  const object =
+    former === undefined ? merged : yield* prune(merged, fields, former, { ...application, ownership });
   if (object === live && former !== undefined && fields !== undefined) {
     // No-op: the same configuration was applied before and the object still matches it.
     if (former.apiVersion === owner.apiVersion && areSameFields(former.fieldsV1, fields)) {

@@ -18,6 +18,7 @@ import {
   withFields,
 } from "./managed-fields.ts";
 import type { MergeType } from "./merge-type.ts";
+import { reconcileFields } from "./reconcile-fields.ts";
 import { recentFieldSet } from "./shared-field-sets.ts";
 
 /** A kind in one version. */
@@ -69,6 +70,17 @@ export function versionOf(entry: OwnedFields, version: MergeVersion): MergeVersi
   return apiVersion === version.apiVersion ? version : version.other(apiVersion!);
 }
 
+/** The entries as the current schemas of their versions have them; the same list where they fit. */
+export function reconcileOwnership(ownership: Ownership, version: MergeVersion): Ownership {
+  if (!version.type.mayChange) return ownership;
+  const entries = ownership.map((entry) => {
+    const type = versionOf(entry, version)?.type;
+    const fields = type === undefined ? entry.fieldsV1 : reconcileFields(entry.fieldsV1, type);
+    return fields === entry.fieldsV1 ? entry : withFields(entry, fields);
+  });
+  return entries.every((entry, at) => entry === ownership[at]) ? ownership : entries;
+}
+
 /**
  * The managedFields after `owner` changed `before` into `after`, both in `version`. The same list where
  * nothing has changed. Entries in a version that no longer exists are dropped. Throws ItemError.
@@ -76,11 +88,12 @@ export function versionOf(entry: OwnedFields, version: MergeVersion): MergeVersi
 export function* trackUpdate(
   before: JsonObject,
   after: JsonObject,
-  ownership: Ownership,
+  stored: Ownership,
   version: MergeVersion,
   owner: FieldOwner,
   now: string,
 ): Steps<Ownership> {
+  const ownership = reconcileOwnership(stored, version);
   const changes = new VersionedChanges(before, after, version);
   yield;
   const own = changes.own?.changed;

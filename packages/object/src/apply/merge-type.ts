@@ -20,6 +20,8 @@ export interface MergeType {
   readonly scalar?: MergeScalar | undefined;
   readonly list?: MergeList | undefined;
   readonly map?: MergeMap | undefined;
+  /** Set if a CRD defines the type: managed fields may have been written under another schema. */
+  readonly mayChange?: boolean | undefined;
 }
 
 /** How the items of a list are identified (`x-kubernetes-list-type`). */
