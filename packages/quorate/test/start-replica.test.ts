@@ -1,10 +1,21 @@
-import { readFile, rename, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type StartReplicaOptions, startReplica } from "@quorate/store-server/start-replica";
 import test from "ava";
-import { memberSettings, started } from "./member-fixture.ts";
+import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);
+
+test("a first start that was killed before the bootstrap is completed by the next", async (t) => {
+  const [settings] = await memberSettings(t, 1);
+  const options = { ...settings!, advertisePeerUrls: peerUrlsOf(settings!) };
+  await (await started(t, options)).stop();
+  for (const name of await readdir(options.dataDir)) {
+    if (name !== "member.json") await rm(join(options.dataDir, name), { recursive: true });
+  }
+  const { kv } = await started(t, options);
+  t.is((await kv.put({ key: bytes("k"), value: bytes("v") })).header.revision, 2);
+});
 
 test("a member in its worker thread writes, reads, watches, and finds all of it after a restart", async (t) => {
   const [options] = await memberSettings(t, 1);

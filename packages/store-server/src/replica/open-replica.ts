@@ -129,7 +129,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
   const closers: (() => Promise<unknown>)[] = [() => directory.close({ asFound: true })];
   try {
     const isKnown = directory.identity !== undefined;
-    const plan = await planOf(settings, isKnown);
+    let plan = await planOf(settings, isKnown);
     const isToBeNew = settings.initialClusterState !== "existing";
     const identity = await identifyMember(directory, { ...plan, name: settings.name, isNew: isToBeNew });
     const { log, recovered } = await directory.openLog({ readOnly: true });
@@ -141,6 +141,8 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       throw fileDamaged(log.lastPath, "it has no log files");
     // The replacement of an initial member does not bootstrap the cluster.
     const hasData = recovered.entries.length > 0 || recovered.start.index > 1;
+    // A first start that was killed may have left only the identity: the bootstrap flags still count then.
+    if (!hasData) plan = { ...plan, initial: initialMembersOf(settings) };
     const isNew = isToBeNew && (hasData || plan.initial.some(({ id }) => id === identity.id));
     const bootstrap = isNew ? plan.initial : undefined;
     let opened: OpenReplica | undefined;
