@@ -171,6 +171,7 @@ export function wireReplica(
     note,
     state: () => applier.state,
     propose: loop.propose,
+    barrier: loop.barrier,
     ask: loop.callLeader,
     writtenBytes: () => writer.writtenBytes,
     now: clock.now(),

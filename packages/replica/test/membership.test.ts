@@ -3,6 +3,7 @@ import test from "ava";
 import { ClusterMembership } from "../src/members/cluster-membership.ts";
 import { clusterIdOf, memberIdOf, parseInitialCluster } from "../src/members/member-attributes.ts";
 import { encodeMemberContext, MemberBook } from "../src/members/member-book.ts";
+import type { PeerMessage } from "../src/peers/peer-transport.ts";
 import { TestCluster } from "./cluster-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);
@@ -227,4 +228,28 @@ test("a leader that is deposed in the turn of a change does not pass it on as ch
   const again = old.replica.callLeader({ ...call, peerUrls: ["https://second:1"] });
   await t.throwsAsync(again, { code: "MEMBER_EXISTS" });
   t.deepEqual(next.replica.state.membership.find(4n)!.peerUrls, ["https://first:1"]);
+});
+
+test("a member that publishes its client URLs keeps the peer URLs that it got while it was down", async (t) => {
+  const cluster = await TestCluster.start(3);
+  t.teardown(() => cluster.stop());
+  const leader = await cluster.leader();
+  await cluster.until(() => leader.replica.status().members.every(({ name }) => name !== ""), "names");
+  const { id } = cluster.running.find((member) => member !== leader)!;
+  await cluster.kill(id);
+  const [peerUrls, clientUrls] = [["https://moved:1"], ["https://moved:2"]];
+  await new ClusterMembership(leader.replica).update(id, peerUrls);
+  const { replica } = await cluster.open(id, { clientUrls });
+  // It hears of the leader for some ticks before it gets entries, as behind a snapshot.
+  const handlers = cluster.network.handlers(id)!;
+  const { receive } = handlers;
+  let heartbeats = 0;
+  handlers.receive = (from, messages) => {
+    const typeOf = (one: PeerMessage) => one.kind === "raft" && one.message.type;
+    if (messages.some((one) => typeOf(one) === "heartbeat")) heartbeats++;
+    receive(from, heartbeats > 4 ? messages : messages.filter((one) => typeOf(one) !== "app"));
+  };
+  const published = () => replica.state.membership.find(id)!;
+  await cluster.until(() => published().clientUrls[0] === clientUrls[0], "the client URLs");
+  t.deepEqual(published().peerUrls, peerUrls);
 });

@@ -17,6 +17,7 @@ export interface MemberReportsOptions {
   readonly diskNeedsAlarm: () => boolean | undefined;
   readonly state: () => AppliedState;
   readonly propose: (command: LogCommand) => Promise<unknown>;
+  readonly barrier: () => Promise<void>;
 }
 
 /** One member's reports, one proposal at a time. */
@@ -33,13 +34,25 @@ export class MemberReports {
   /** Proposes what is due; called on every tick while there is a leader. */
   tick(): void {
     if (this.#underWay) return;
-    const command = this.#attributes() ?? this.#quotaAlarm();
-    if (!command) return;
+    const report = this.#attributes() ? this.#publish() : this.#reportAlarm();
+    if (!report) return;
     this.#underWay = true;
     const done = (): void => {
       this.#underWay = false;
     };
-    this.#options.propose(command).then(done, done);
+    report.then(done, done);
+  }
+
+  /** Safety: the command replaces the whole record, so stale peer URLs in it would undo their update. */
+  async #publish(): Promise<void> {
+    await this.#options.barrier();
+    const command = this.#attributes();
+    if (command) await this.#options.propose(command);
+  }
+
+  #reportAlarm(): Promise<unknown> | undefined {
+    const command = this.#quotaAlarm();
+    return command && this.#options.propose(command);
   }
 
   #attributes(): LogCommand | undefined {

@@ -28,6 +28,7 @@ export interface UpkeepOptions {
   readonly options: ReplicaOptions;
   readonly state: () => AppliedState;
   readonly propose: (command: LogCommand) => Promise<unknown>;
+  readonly barrier: () => Promise<void>;
   /** Calls the leader, or `target` if given. */
   readonly ask: (call: LeaderCall, target?: MemberId) => Promise<unknown>;
   readonly note: (line: string) => void;
@@ -73,6 +74,7 @@ export class Upkeep {
       diskNeedsAlarm: () => this.#spaceReport.needsAlarm,
       state,
       propose,
+      barrier: upkeep.barrier,
     });
     this.#promotion = options.promoteWhenReady
       ? new SelfPromotion({ self, membership: () => state().membership, ask, note })
