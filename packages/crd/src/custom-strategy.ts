@@ -58,6 +58,9 @@ export class CustomStrategy implements KindStrategy {
 
   prepareForUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
     this.#generic.prepareForUpdate(next, current, context);
+    // Compat: to kube-apiserver an applied `status: null` is no change from none, and it prunes it on reads.
+    if (context.subresource !== "status" || next.status !== null || current.status !== undefined) return;
+    if (this.#kind.node.child("status")?.nullable === false) delete next.status;
   }
 
   validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {

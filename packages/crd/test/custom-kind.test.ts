@@ -325,3 +325,14 @@ test("a rule may look into a large map or list once for each of its entries", (t
   ];
   for (const rule of rules) t.deepEqual(errorsOf(ruled(spec, rule), { map, list }), []);
 });
+
+test("a null that is applied as the status of an object without one changes nothing", (t) => {
+  const kind = kindOf(widgets(object({}), { subresources: { status: {} } }));
+  const context = { ...CONTEXT, subresource: "status" as const };
+  const metadata = { name: "a", namespace: "default", resourceVersion: "1" };
+  const old = widget({}, { metadata }) as unknown as KubernetesObject;
+  const next = kind.check({ ...old, status: null }, true).object as unknown as KubernetesObject;
+  kind.strategy.prepareForUpdate(next, old, context);
+  t.deepEqual(texts(kind.strategy.validateUpdate(next, old, context)), []);
+  t.deepEqual(next, old);
+});
