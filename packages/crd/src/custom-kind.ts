@@ -24,6 +24,7 @@ import { customMergeType } from "./custom-merge-type.ts";
 import { type ColumnProps, customPrinter } from "./custom-printer.ts";
 import { customScale, type ScaleProps } from "./custom-scale.ts";
 import { CustomStrategy } from "./custom-strategy.ts";
+import { describeDefaults } from "./describe-defaults.ts";
 import { fillDefaults } from "./fill-defaults.ts";
 import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
@@ -185,6 +186,12 @@ export class CustomKind implements Kind, KindVersions {
     Object.assign(object, { kind, apiVersion, metadata });
     for (const key of Object.keys(rest)) setOwn(object, key, rest[key]!);
     return true;
+  }
+
+  readDefaults(): string {
+    const names = new Set([this.version, this.crd.storageVersion]);
+    const texts = Array.from(names, (name) => describeDefaults(schemaOf(this.crd.readVersion(name))));
+    return [...new Set(texts)].join("\n");
   }
 
   /** The schema as currently stored in the CRD, with descriptions; not cached. */

@@ -3,7 +3,7 @@
  * as an ERROR event, as in kube-apiserver.
  */
 import { hasCode } from "@quorate/base";
-import { expired, type KubernetesObject, StatusError } from "@quorate/object";
+import { expired, type KubernetesObject, resourceNotFound, StatusError } from "@quorate/object";
 import { apiVersionOf, type Kind, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
 import { TypedEvent } from "./cache/cache-event.ts";
 import type { HistoryPiece } from "./cache/history-piece.ts";
@@ -37,10 +37,15 @@ export class ObjectWatcher {
   #rebuilds = 0;
   /** Why the resource is no longer served. */
   #failure: unknown;
+  /** The cursors that deliver custom resources in this version, and not as they are stored. */
+  readonly #versioned = new Set<ObjectCursor>();
+  /** The newest table of this version that is known to have the same defaults. */
+  #compatible: ResourceTable;
 
   constructor(base: ResourceBase, resource: ResourceTable, schema: SchemaRegistry) {
     this.#base = base;
     this.#resource = resource;
+    this.#compatible = resource;
     this.#schema = schema;
     this.#kind = schema.kindOf(resource);
   }
@@ -74,6 +79,8 @@ export class ObjectWatcher {
     const cursor = this.#open(start, selection, options);
     if (failure) cursor.fail(failure);
     else if (rebuilds !== this.#rebuilds) cursor.displace();
+    if (this.#kind.versions && !options.asStored) this.#versioned.add(cursor);
+    this.checkCrd();
     return cursor;
   }
 
@@ -81,6 +88,24 @@ export class ObjectWatcher {
   fail(error: unknown): void {
     this.#failure = error;
     for (const cursor of this.#cursors.keys()) cursor.fail(error);
+  }
+
+  /**
+   * Watches outlive a change of their CRD, unless their version is gone or its defaults differ: those change
+   * objects without an event, so the client has to relist.
+   */
+  checkCrd(): void {
+    if (this.#versioned.size === 0) return;
+    const { group, version, resource } = this.#resource;
+    const now = this.#schema.findResource(group, version, resource);
+    if (now === this.#compatible) return;
+    if (now && now.customKind?.versions?.readDefaults() === this.#kind.versions!.readDefaults()) {
+      this.#compatible = now;
+      return;
+    }
+    const error = now ? expired("the defaults of the CRD have changed") : resourceNotFound();
+    for (const cursor of this.#versioned) cursor.fail(error);
+    this.#versioned.clear();
   }
 
   /** The cache was rebuilt. */
@@ -138,6 +163,7 @@ export class ObjectWatcher {
   readonly #onClose = (cursor: ObjectCursor): void => {
     const counted = this.#cursors.get(cursor);
     this.#cursors.delete(cursor);
+    this.#versioned.delete(cursor);
     if (counted) this.#base.watchCounts.closed(counted);
   };
 

@@ -169,6 +169,7 @@ export class StoreDirectory {
       if ((now && isAnother(now, resource)) || !prefixes.has(resource.keyPrefix))
         this.#drop(resource.keyPrefix);
     }
+    for (const watcher of this.#watchers) watcher.checkCrd();
     this.#forgetIdleWatchers();
   }
 

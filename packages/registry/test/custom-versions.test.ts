@@ -172,7 +172,7 @@ test("a watch sees objects enter and leave a selection of fields that a webhook 
   t.deepEqual(await reader.until(5), [...expected, `MODIFIED y@${last}`, `DELETED y@${last + 1}`]);
 });
 
-test("a CRD that changes shows old objects as it says now, and its watches go on", async (t) => {
+test("a CRD that changes shows old objects as it says now, and new defaults end its watches", async (t) => {
   const { dials, change, stores } = await open(
     t,
     definition([version("v1", { a: text(), b: text() }, true)]),
@@ -184,8 +184,24 @@ test("a CRD that changes shows old objects as it says now, and its watches go on
   await stores.latest();
   t.deepEqual((await dials("v1").get("ns", "old")).decode().spec, { a: "1", c: "3" });
   t.deepEqual(namesOf(await dials("v1").list(selecting("spec.c=3,spec.b="))), ["old"]);
-  await dials("v1").create(dial("v1", "new", {}), context("ns"));
-  t.regex((await reader.until(2)).at(-1)!, /^ADDED new@/);
+  t.is((await reader.until(2)).at(-1), "ERROR 410", "no event tells of the new default");
+});
+
+test("a watch outlives a change of its CRD that keeps its version and defaults", async (t) => {
+  const spec = { a: text({ default: "1" }) };
+  const { dials, change, stores } = await open(t, definition([version("v1", spec, true)]));
+  const options = { namespace: "", allowBookmarks: false };
+  const reader = new WatchReader(await dials("v1").watch(options));
+  const stored = new WatchReader(await dials("v1").watch({ ...options, asStored: true }));
+  const added = version("v2", { b: text(), ...spec }, true);
+  await change(definition([version("v1", { b: text(), ...spec }), added]));
+  await stores.latest();
+  const first = await dials("v2").create(dial("v2", "first", {}), context("ns"));
+  await change(definition([{ ...version("v1", spec), served: false }, added]));
+  await stores.latest();
+  const second = await dials("v2").create(dial("v2", "second", {}), context("ns"));
+  t.deepEqual(await reader.until(2), [`ADDED first@${first.revision}`, "ERROR 404"]);
+  t.is((await stored.until(2)).at(-1), `ADDED second@${second.revision}`);
 });
 
 test("a watch ends with its CRD, also of a version that was idle while others changed", async (t) => {

@@ -112,4 +112,6 @@ export interface KindVersions {
    * anything changed. `fillsDefaults`: false for an object that has just been converted from another version.
    */
   refit(object: JsonObject, fillsDefaults: boolean): boolean;
+  /** The defaults of this version and the storage version, as text for comparing. */
+  readDefaults(): string;
 }
