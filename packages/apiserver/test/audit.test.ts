@@ -33,9 +33,11 @@ test("every request leaves an event with who, what and the response, the rejecte
     await admin.request("PATCH", `${path}?fieldManager=ann`, config, {
       "content-type": "application/apply-patch+yaml",
     });
+    await admin.get(CONFIG_MAPS);
     await admin.request("DELETE", path, { gracePeriodSeconds: 0 });
-    t.like(events.splice(-2), [
+    t.like(events.splice(-3), [
       { requestObject: { data: { a: "b" } } },
+      { responseObject: { kind: "ConfigMapList", items: [{ data: { a: "b" } }] } },
       { requestObject: { kind: "DeleteOptions", gracePeriodSeconds: 0 } },
     ]);
     for (const client of [admin, jane, nobody]) client.close();

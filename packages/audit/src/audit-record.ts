@@ -127,9 +127,24 @@ export class AuditRecord {
     if (this.wantsRequest) this.#requestObject = goJson(value);
   }
 
-  /** The object or list of the response; read only if the level includes it. */
+  /** The object of the response; read only if the level includes it. */
   respondedWith(body: () => KubernetesObject): void {
     if (this.wantsResponse) this.#responseObject = this.#jsonOf(body());
+  }
+
+  /** A list as the response, if `wantsResponse`. `items` are read one by one, and take `bytes` as stored. */
+  async respondedWithList(
+    list: KubernetesObject,
+    items: AsyncIterable<KubernetesObject>,
+    bytes: number,
+  ): Promise<void> {
+    if (bytes > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
+    let text = "";
+    for await (const item of items) {
+      text += `${text === "" ? "" : ","}${this.#jsonOf(item)}`;
+      if (text.length > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
+    }
+    this.#responseObject = `${goJson(list).slice(0, -1)},"items":[${text}]}`;
   }
 
   /** A Status as the response. */
@@ -150,24 +165,8 @@ export class AuditRecord {
     return this.#sink.write(this.#event(stage));
   }
 
-  /** undefined for a list that is too large. */
-  #jsonOf(object: KubernetesObject): string | undefined {
-    const textOf = (value: unknown) =>
-      goJson(this.#rule.omitManagedFields ? withoutManagedFields(value) : value);
-    const { items, ...list } = object as { items?: unknown };
-    if (!Array.isArray(items)) return textOf(object);
-    const texts: string[] = [];
-    let length = 0;
-    for (const item of items) {
-      const text = textOf(item);
-      length += text.length;
-      if (length > LIST_LENGTH_MAX) {
-        this.annotate(TRUNCATED, "true");
-        return undefined;
-      }
-      texts.push(text);
-    }
-    return `${textOf(list).slice(0, -1)},"items":[${texts.join(",")}]}`;
+  #jsonOf(object: KubernetesObject): string {
+    return goJson(this.#rule.omitManagedFields ? withoutManagedFields(object) : object);
   }
 
   #event(stage: AuditStage): string {
@@ -242,8 +241,8 @@ function userText(user: UserInfo): string {
   return text;
 }
 
-function withoutManagedFields(value: unknown): unknown {
-  if (!isObject(value) || !isObject(value.metadata)) return value;
-  const { managedFields, ...metadata } = value.metadata;
-  return { ...value, metadata };
+function withoutManagedFields(object: KubernetesObject): object {
+  if (!isObject(object.metadata)) return object;
+  const { managedFields, ...metadata } = object.metadata;
+  return { ...object, metadata };
 }

@@ -312,23 +312,26 @@ test("a long user agent is cut, so that truncation does not drop the event", (t)
   t.true(JSON.parse(events[0]!).userAgent === `${"x".repeat(1_024)}...TRUNCATED`);
 });
 
-test("a list that no string can hold is recorded without its body", (t) => {
+test("a list that is too large is recorded without its body, and is not read to its end", async (t) => {
   const events: string[] = [];
   const sink = { write: (event: string) => events.push(event) > 0 };
   const rule = { level: "RequestResponse", omitManagedFields: true };
   const audit = new Audit(AuditPolicy.from(policy(rule)), sink, new ManualClock());
-  const eventOf = (items: unknown[]) => {
+  const recorded = async (item: KubernetesObject, count: number, bytes: number) => {
+    let read = 0;
+    const items = async function* () {
+      for (; read < count; read++) yield item;
+    };
     const record = audit.begin(requestOf())!;
-    record.respondedWith(() => ({ metadata: {}, items }) as unknown as KubernetesObject);
+    await record.respondedWithList({ kind: "SecretList", apiVersion: "v1", metadata: {} }, items(), bytes);
     record.reached("ResponseComplete");
-    return JSON.parse(events.at(-1)!);
+    return { ...JSON.parse(events.at(-1)!), read };
   };
-  t.like(eventOf(Array(600).fill({ ...secret, text: "x".repeat(1 << 20) })), {
-    responseObject: undefined,
-    annotations: { "audit.k8s.io/truncated": "true" },
-  });
-  // A custom resource may have a field of that name.
-  t.deepEqual(eventOf([null, secret]).responseObject.items, [null, { ...secret, metadata: { name: "s" } }]);
+  const truncated = { responseObject: undefined, annotations: { "audit.k8s.io/truncated": "true" } };
+  t.like(await recorded({ ...secret, text: "x".repeat(40 << 20) }, 20, 0), { ...truncated, read: 2 });
+  t.like(await recorded(secret, 20, 200 << 20), { ...truncated, read: 0 });
+  const plain = { ...secret, metadata: { name: "s" } };
+  t.deepEqual((await recorded(secret, 2, 100)).responseObject.items, [plain, plain]);
 });
 
 test("a slip in a rule does not silently make it hold for everybody", (t) => {

@@ -22,6 +22,7 @@ import {
 } from "@quorate/schema";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
+import { auditList } from "./audit-list.ts";
 import { DeflatedItems } from "./deflated-items.ts";
 import {
   convertedListChunks,
@@ -183,7 +184,7 @@ export class Representation {
     media: MediaType,
   ): Promise<void> {
     exchange.timing.enter(STAGE.work);
-    exchange.audit?.respondedWith(() => listObject(result, codec));
+    if (exchange.audit?.wantsResponse) await auditList(exchange.audit, result, codec);
     if (media.encoding === "yaml" || media.pretty) {
       const list = textListOf(codec, result, media, () => this.tableOptions(exchange, media));
       const chunksOf = media.encoding === "yaml" ? yamlListChunks : prettyListChunks;
@@ -296,14 +297,6 @@ function formOf(codec: ResourceCodec, { encoding, form, metaVersion }: MediaType
 
 function* piecesOf(body: Buffer): Generator<Buffer> {
   for (let at = 0; at < body.length; at += BLOCK_BYTES_MAX) yield body.subarray(at, at + BLOCK_BYTES_MAX);
-}
-
-/** The whole list as one object, for the audit log. */
-function listObject(result: ListResult, codec: ResourceCodec): KubernetesObject {
-  const { kind } = codec.listKind;
-  const metadata = listMetadata(result) as KubernetesObject["metadata"];
-  const items = result.items.map((item) => codec.decode(item));
-  return { kind, apiVersion: codec.apiVersion, metadata, items } as unknown as KubernetesObject;
 }
 
 /** A body of one chunk has a known length; buffering more chunks to learn it does not pay. */
