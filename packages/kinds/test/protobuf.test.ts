@@ -55,6 +55,22 @@ for (const [i, row] of readFixture<DecodeRow>("decode").entries()) {
   });
 }
 
+test("the JSON of a stored message escapes any byte at any place, and may outgrow its buffer", (t) => {
+  const messages = new StoredMessages(schema, { group: "", version: "v1", kind: "ConfigMap" });
+  const characters = [...Array.from({ length: 0x81 }, (_, code) => String.fromCharCode(code)), "é", "😀"];
+  const texts = characters.flatMap((one) => [0, 1, 2, 3, 4, 9].map((at) => `${"a".repeat(at)}${one}bcd`));
+  const samples = [texts, ["x".repeat(200_000), `${"\u0001".repeat(50_000)}`]];
+  // Each key, value and brace comes to lie across the end of the first buffer.
+  for (let length = 65_350; length < 65_540; length++) samples.push(["x".repeat(length), "", "é"]);
+  for (const values of samples) {
+    const data = Object.fromEntries(values.map((value, i) => [`k${String(i).padStart(4, "0")}`, value]));
+    const metadata = { name: "a", resourceVersion: "1" };
+    const object = { kind: "ConfigMap", apiVersion: "v1", metadata, immutable: true, data };
+    const json = messages.peekJson(messages.served(messages.encode(object), 1)!).toString();
+    t.true(json === objectJson(object));
+  }
+});
+
 test("a stored message gives the JSON, the values and the bytes that decoding it whole does", (t) => {
   const rows = [...readFixture<CodecRow>("codec"), ...readFixture<DecodeRow>("decode")];
   for (const { proto } of rows) {

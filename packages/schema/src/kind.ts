@@ -121,6 +121,8 @@ export interface TypeTable {
   readonly unions?: readonly unknown[];
   /** Its line of validation-tags.json, where the release that is served has another than the default one. */
   readonly validationTags?: string;
+  /** It has only the fields of a mask, and reads only messages that `encodeMessage` wrote. */
+  readonly isMasked?: boolean;
 }
 
 /** group, version and kind together with the struct that describes the object. */

@@ -53,7 +53,7 @@ export function generateStructReader(struct: ProtoPlan, imports: ReaderImports):
   const body = [
     "requireDepth(depth);",
     ...fields.map(({ index }) => `let v${index};`),
-    source.loop(struct.message),
+    source.loop(struct.message, type.isMasked),
     ...fields.map((field) => source.assignment(field, struct.fields[field.index])),
     "return out;",
   ];
@@ -82,11 +82,12 @@ class ReaderSource {
     this.#defers = defers;
   }
 
-  /** Reads the fields up to `end`. */
-  loop(message: ProtoMessage): string {
+  /** Reads the fields up to `end`. If `isMasked`, those behind the last wanted one are not looked at. */
+  loop(message: ProtoMessage, isMasked = false): string {
+    const lastNumber = Math.max(0, ...message.entries.map(({ tag }) => tag >>> 3));
     const cases = message.entries.map((entry) => {
       const branches = entry.embedded
-        ? whenTag(entry.tag, untilEndOfValue(this.loop(entry.embedded)))
+        ? whenTag(entry.tag, untilEndOfValue(this.loop(entry.embedded, isMasked)))
         : this.#branches(entry);
       return `case ${entry.tag >>> 3}: ${branches} break;`;
     });
@@ -94,6 +95,7 @@ class ReaderSource {
       const start = reader.at;
       const tag = reader.unsigned(end);
       switch (tag >>> 3) {\n${cases.join("\n")}\n}
+      ${isMasked ? `if (tag >>> 3 > ${lastNumber}) reader.at = end; else` : ""}
       skipUnknown(reader, ${this.code.constant(message)}, tag, end);
     }`;
   }

@@ -23,7 +23,7 @@ export function maskType(
       const inner = mask[field.name]!;
       return [inner === true ? field : { ...field, value: maskValue(field.value, inner) }];
     });
-    return { ...type, fields, byName: new Map(fields.map((field) => [field.name, field])) };
+    return { ...type, isMasked: true, fields, byName: new Map(fields.map((field) => [field.name, field])) };
   };
   return { type: maskStruct(root, rootMask), resolve: (ref) => masked.get(ref) ?? resolve(ref) };
 }

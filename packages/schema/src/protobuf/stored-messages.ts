@@ -125,7 +125,7 @@ export class StoredMessages {
 
   /** Valid until the next JSON of any message is written. */
   peekJson(message: Buffer): Buffer {
-    return messageJson(this.#plan, message, `{"kind":"${this.#kind}","apiVersion":"${this.#apiVersion}"`);
+    return messageJson(this.#plan, message, `{"kind":"${this.#kind}","apiVersion":"${this.#apiVersion}",`);
   }
 
   /** The value of `metadata`, valid as long. */
