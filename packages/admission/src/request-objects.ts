@@ -3,7 +3,15 @@
  * storage version; a rule that names another version of the resource sees it in that one, and what it changes
  * there is converted back.
  */
-import { type JsonObject, type JsonValue, jsonEqual, type KubernetesObject, setOwn } from "@quorate/object";
+import {
+  cloneJson,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  jsonEqual,
+  type KubernetesObject,
+  setOwn,
+} from "@quorate/object";
 import type { ConvertObjects } from "@quorate/registry";
 import { apiVersionOf, type SchemaRegistry } from "@quorate/schema";
 import type { AdmissionRequest } from "./admission.ts";
@@ -68,18 +76,27 @@ export class RequestObjects {
   }
 
   /**
-   * Replaces the object with a mutated one in the matched version, which is pruned, defaulted and converted
-   * back. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type; then
+   * Replaces the object with a mutated one in the matched version, which is defaulted, converted back and
+   * pruned. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type; then
    * nothing is changed. `now` is RFC 3339; `changed` may be changed and shared.
    */
   async replace(as: MatchedResource, changed: JsonObject, now: string): Promise<boolean> {
     const { object } = this.#request;
     if (object === undefined) return false;
     const kind = this.#conversion.schema.kindOf(as.kind.kind === as.resource.kind ? as.resource : as.kind);
-    const { object: checked } = kind.check(changed);
+    const storedAs = kind.versions?.storedAs;
+    // Safety: a custom resource may hold fields that only the request's or the storage version has.
+    const spansVersions =
+      storedAs !== undefined && (changed.apiVersion !== storedAs || object.apiVersion !== storedAs);
+    const { object: checked } = kind.check(spansVersions ? cloneJson(changed) : changed);
+    if (spansVersions) restorePruned(checked, { ...changed, metadata: null });
     const isChanged = isOwnedSince(object, now) || !jsonEqual(checked, await this.object(as));
     kind.applyDefaults(checked, { now });
     const own = await this.#turnedBack(checked as unknown as KubernetesObject, object);
+    // The store prunes only what it has to convert.
+    if (spansVersions && own.apiVersion === storedAs) {
+      kind.versions?.find(storedAs)?.refit(own as unknown as JsonObject, false);
+    }
     this.#objects = undefined;
     become(object, own);
     return isChanged;
@@ -118,6 +135,18 @@ export class RequestObjects {
  */
 function isOwnedSince({ metadata }: KubernetesObject, now: string): boolean {
   return metadata?.managedFields?.some(({ time }) => time === now) ?? false;
+}
+
+/** Gives `pruned` copies of the fields of `whole` that it lacks, except nulls. */
+function restorePruned(pruned: JsonValue | undefined, whole: JsonValue | undefined): void {
+  if (Array.isArray(pruned) && Array.isArray(whole)) {
+    for (const [index, item] of whole.entries()) restorePruned(pruned[index], item);
+  } else if (isObject(pruned) && isObject(whole)) {
+    for (const [key, value] of Object.entries(whole)) {
+      if (Object.hasOwn(pruned, key)) restorePruned(pruned[key], value);
+      else if (value !== null && value !== undefined) setOwn(pruned, key, cloneJson(value));
+    }
+  }
 }
 
 /** Makes `object` what `next` is, in place: the caller of the plugins holds on to it. */

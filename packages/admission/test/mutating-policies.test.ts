@@ -1,3 +1,5 @@
+import type { JsonObject } from "@quorate/object";
+import { SERVER_WRITER } from "../src/plugins/server-writer.ts";
 import type { AdmissionFixture } from "./support/admission-fixture.ts";
 import { configMap, enforce } from "./support/policies.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
@@ -69,5 +71,55 @@ test(
     await change(fixture, "b-second", apply("Object{data: {'late': 'yes'}}"));
     const changed = await fixture.admit(configMap({ a: "1" }));
     t.deepEqual(changed["data"], { a: "1", seen: "3", late: "yes" });
+  }),
+);
+
+/** Dials are stored as v1. Both versions have `both`, and each has a field of its own. */
+async function defineDials(fixture: AdmissionFixture): Promise<void> {
+  const version = (name: string, own: JsonObject) => {
+    const item = { type: "object", properties: { both: { type: "string" }, ...own } };
+    const properties = { items: { type: "array", items: item } };
+    const schema = { openAPIV3Schema: { type: "object", properties } };
+    return { name, served: true, storage: name === "v1", schema };
+  };
+  const versions = [
+    version("v1", { added: { type: "string" } }),
+    version("v1beta1", { dropped: { type: "string", default: "d" } }),
+  ];
+  const names = { plural: "dials", singular: "dial", kind: "Dial", listKind: "DialList" };
+  const crd = await fixture.add({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: "dials.example.com" },
+    spec: { group: "example.com", scope: "Cluster", names, versions },
+  });
+  const conditions = ["Established", "NamesAccepted"].map((type) => ({ type, status: "True" }));
+  const status = { acceptedNames: names, conditions, storedVersions: ["v1"] };
+  const context = { ...SERVER_WRITER, subresource: "status", namespace: "", now: "" } as const;
+  const crds = fixture.stores.store("apiextensions.k8s.io", "customresourcedefinitions");
+  await crds.update("", "dials.example.com", () => ({ ...crd, status }), context);
+}
+
+test(
+  "a mutation in one version of a custom resource keeps the fields of the others",
+  withFixture(async (t, fixture) => {
+    await defineDials(fixture);
+    const set = (name: string, version: string, field: string, value: string) => {
+      const rule = { apiGroups: ["example.com"], apiVersions: [version], resources: ["dials"] };
+      const matchConstraints = { resourceRules: [{ ...rule, operations: ["CREATE"] }] };
+      const mutations = [patch(`[JSONPatch{op: 'add', path: '/items/0/${field}', value: ${value}}]`)];
+      const spec = { matchConstraints, reinvocationPolicy: "Never", mutations };
+      return enforce(fixture, "Mutating", { name, spec });
+    };
+    const admitted = async (version: string, item: JsonObject) => {
+      const dial = { apiVersion: `example.com/${version}`, kind: "Dial", metadata: { name: "d" } };
+      return (await fixture.admit({ ...dial, items: [item] }))["items"];
+    };
+    await set("b", "v1beta1", "both", "'b'");
+    t.deepEqual(await admitted("v1", { added: "own" }), [{ added: "own", both: "b" }]);
+    await set("a", "v1", "added", "'a'");
+    t.deepEqual(await admitted("v1beta1", { dropped: "own" }), [{ dropped: "own", added: "a", both: "b" }]);
+    await set("c", "v1beta1", "both", "null");
+    t.deepEqual(await admitted("v1", {}), [{ added: "a" }]);
   }),
 );
