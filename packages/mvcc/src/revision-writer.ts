@@ -2,8 +2,9 @@
  * The writes of one new revision, into the index, the revision log and the batch. Readers use the store's
  * revision, so they see none of them until the store commits it, however many steps that takes.
  *
- * A revision with many writes, or one that replaces many bytes, is large. From then on nothing is made for a
- * deleted key: its record is deferred (`DeferredTombstones`), and watchers are served from the history.
+ * A revision with many writes, or one that replaces many bytes, is large: watchers are served from the
+ * history. After many deletes nothing is made for a deleted key: its record is deferred
+ * (`DeferredTombstones`). No sooner, since compactions and copies wait until deferred records are on disk.
  */
 
 import type { Steps } from "@quorate/base";
@@ -36,10 +37,14 @@ export class RevisionWriter {
   writtenBytes = 0;
   /** The sub from which on it is large. */
   largeFrom: number | undefined;
+  /** The sub from which on its deletes have no records; it is large by then. */
+  deferredFrom: number | undefined;
   readonly #store: StoreState;
   readonly #log: RevisionLog;
   /** What its changes may cost watchers before it is large. */
   readonly #small: StepBudget;
+  /** What the records of its deletes may cost before the rest are deferred; made by the first delete. */
+  #tombstones: StepBudget | undefined;
 
   constructor(store: StoreState, log: RevisionLog) {
     this.#store = store;
@@ -125,12 +130,15 @@ export class RevisionWriter {
 
   #delete(history: KeyHistory, keyLength: number): void {
     this.#noteSize();
-    if (this.largeFrom !== undefined) {
+    this.#tombstones ??= this.#store.newBudget();
+    if (this.#tombstones.isSpent) {
+      this.deferredFrom ??= this.size;
       this.#store.index.delete(history, this.main, this.size, true);
       this.#store.counts.deletes++;
       this.#append(history, true, tombstoneBytes(keyLength));
       return;
     }
+    this.#tombstones.spend(RECORD_COST);
     const kv = deletedKey(history.key, this.main);
     this.#write(history, encodeTombstone(kv.key), { type: "delete", kv });
   }

@@ -408,10 +408,10 @@ export class Store implements StoreState {
     }
   }
 
-  #commit({ main, writtenBytes, largeFrom }: RevisionWriter): void {
+  #commit({ main, writtenBytes, deferredFrom }: RevisionWriter): void {
     this.#revision = main;
     this.#valueBytes += writtenBytes;
-    if (largeFrom !== undefined) this.#tombstones.add(main, largeFrom);
+    if (deferredFrom !== undefined) this.#tombstones.add(main, deferredFrom);
   }
 
   *#compact(revision: Revision): Steps<ApplyResult> {

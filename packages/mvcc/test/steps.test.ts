@@ -270,6 +270,18 @@ test("a member reads nothing for the response to another's transaction", async (
   t.deepEqual([counts.reads, store.range(ALL).count], [0, 0]);
 });
 
+test("a large revision with few deletes holds up no compaction and no copy", async (t) => {
+  const { store } = await filled();
+  store.apply({ op: "compact", revision: store.revision }, { index: 4, term: 1 });
+  const success = Array.from({ length: 1500 }, (_, at): RequestOp => {
+    return { op: "put", request: { key: Buffer.from(`new${at}`), value: Buffer.from("v") } };
+  });
+  success.push({ op: "delete-range", request: { key: Buffer.from("k0") } });
+  store.apply({ op: "txn", request: { compare: [], success, failure: [] } }, { index: 5, term: 1 });
+  t.false(store.pumpCompaction(10_000));
+  t.notThrows(() => store.freeze().release());
+});
+
 test("a read in steps ends when its store is replaced", async (t) => {
   const { store } = await filled();
   const steps = store.reads.range(ALL);
