@@ -117,6 +117,14 @@ test("many watches share a stream, each with its id, and end one by one", async 
   t.deepEqual(events(await watch.next()), ["put b=2"], "nothing more of the one that has ended");
 });
 
+test("a watch of a range that can hold no key is refused", async (t) => {
+  const surface = await openSurface(t);
+  for (const end of ["a", "b"]) {
+    const { created } = await watching(t, surface, { key: b("b"), range_end: b(end) });
+    t.like(created, { watch_id: -1, canceled: true, cancel_reason: "mvcc: watcher range is empty" });
+  }
+});
+
 test("a watch below the compaction is told where to start", async (t) => {
   const surface = await openSurface(t);
   for (const value of ["1", "2", "3"]) await put(surface, "a", value);

@@ -7,7 +7,14 @@
  * resumes from the history once the client has caught up.
  */
 
-import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
+import {
+  type Kv,
+  type ResponseHeader,
+  textRange,
+  type Watch,
+  type WatchBatch,
+  type WatchRequest,
+} from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
@@ -180,6 +187,8 @@ export class WatchStream {
 
   #refusalOf(message: pb.WatchCreateRequest): string | undefined {
     if (message.start_revision < 0) return findRpcError("COMPACTED")!.details;
+    const { start, end } = textRange(message.key, message.range_end);
+    if (end !== undefined && end <= start) return "mvcc: watcher range is empty";
     if (message.watch_id !== 0 && this.#watches.has(message.watch_id)) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
