@@ -54,3 +54,20 @@ test("renewals that are sent ahead are all answered, in their order", async (t) 
   alive.end();
   for (const ID of ids) t.like(await alive.next(), { ID, TTL: ID === 7n ? 60 : 0 });
 });
+
+test("a renewal reports no revision at which its lease was gone", async (t) => {
+  const { client, backend } = await openSurface(t);
+  const { kv } = backend;
+  await client.call("Lease/LeaseGrant", { TTL: 60, ID: 7n });
+  const { header } = await client.call("KV/Put", { key: b("a"), lease: 7n });
+  const renew = kv.leaseKeepAlive.bind(kv);
+  kv.leaseKeepAlive = async (id) => {
+    const ttl = await renew(id);
+    await kv.leaseRevoke(id);
+    return ttl;
+  };
+  const alive = client.open("Lease/LeaseKeepAlive");
+  t.teardown(() => alive.cancel());
+  alive.send({ ID: 7n });
+  t.like(await alive.next(), { TTL: 60, header: { revision: header!.revision } });
+});

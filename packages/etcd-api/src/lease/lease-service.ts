@@ -1,7 +1,7 @@
 /** etcd's Lease service over the Kv port. */
 
 import { ProtoWriter } from "@quorate/base";
-import type { Kv, LeaseId } from "@quorate/mvcc";
+import type { Kv, LeaseId, ResponseHeader } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
@@ -84,20 +84,22 @@ export class LeaseService {
       // A client renews all its leases on one stream: they go to the leader together, and come back in order.
       const requests = await stream.requests.take(RENEWALS_MAX);
       if (requests.length === 0) return;
+      // Safety: a lease may be revoked before its response is sent; the revision is from before.
+      const header = this.#backend.store().header();
       const renewals = requests.map(({ ID }) => this.#renew(ID, call));
       // The first failure ends the stream; later renewals are not awaited.
       if (renewals.length > 1) Promise.all(renewals).catch(() => {});
       let hasRoom = true;
       for (let at = 0; at < requests.length; at++) {
         const ttl = await renewals[at]!;
-        hasRoom = stream.send(this.#renewed(requests[at]!.ID, ttl));
+        hasRoom = stream.send(this.#renewed(header, requests[at]!.ID, ttl));
       }
       if (!hasRoom) await stream.drained();
     }
   }
 
-  #renewed(id: LeaseId, ttlSeconds: number): Buffer {
-    writeHeader(scratch.clear(), this.#backend.store().header());
+  #renewed(header: ResponseHeader, id: LeaseId, ttlSeconds: number): Buffer {
+    writeHeader(scratch.clear(), header);
     scratch.idField(RENEWED.id, id);
     scratch.numberField(RENEWED.ttl, ttlSeconds);
     return scratch.take();
