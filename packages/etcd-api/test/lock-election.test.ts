@@ -1,3 +1,4 @@
+import { kvError } from "@quorate/mvcc";
 import test from "ava";
 import { b, openSurface, shown } from "./surface.ts";
 
@@ -77,4 +78,30 @@ test("a lock whose lease ends while it waits fails as in etcd", async (t) => {
   while ((await client.call("KV/Range", { key: b("job/2") })).count === 0);
   for (const ID of [2n, 1n]) await client.call("Lease/LeaseRevoke", { ID });
   t.deepEqual(await waiting, { code: 2, text: "mutex: session is expired" });
+});
+
+test("a holder that locks again keeps the lock while reads time out", async (t) => {
+  const { client, backend } = await openSurface(t);
+  await client.call("Lease/LeaseGrant", { TTL: 60, ID: 1n });
+  const { key } = await client.call("Lock/Lock", { name: b("job"), lease: 1n });
+  backend.kv.range = () => Promise.reject(kvError("TIMEOUT"));
+  await t.notThrowsAsync(client.call("Lock/Lock", { name: b("job"), lease: 1n }));
+  t.is(backend.store().range({ key }).count, 1);
+});
+
+test("a campaign with a new value does not bring back a leader that resigns meanwhile", async (t) => {
+  const { client, backend } = await openSurface(t);
+  const { kv } = backend;
+  const { leader } = await client.call("Election/Campaign", { name: b("boss"), value: b("old") });
+  const { key, lease } = leader!;
+  const txn = kv.txn.bind(kv);
+  kv.txn = async (request, options) => {
+    const response = await txn(request, options);
+    await kv.deleteRange({ key });
+    return response;
+  };
+  await client.call("Election/Campaign", { name: b("boss"), lease, value: b("new") }).catch(() => {});
+  const { revision } = backend.store();
+  t.is(backend.store().range({ key }).count, 0);
+  t.is(String(backend.store().range({ key, revision: revision - 1 }).kvs[0]?.value), "new");
 });

@@ -7,7 +7,17 @@
  * can share a name.
  */
 import { hasCode } from "@quorate/base";
-import type { KeyValue, Kv, LeaseId, ResponseHeader, WatchBatch, WatchRequest } from "@quorate/mvcc";
+import type {
+  KeyValue,
+  Kv,
+  LeaseId,
+  RangeRequest,
+  RequestOp,
+  ResponseHeader,
+  TxnRequest,
+  WatchBatch,
+  WatchRequest,
+} from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
@@ -49,20 +59,26 @@ export class PrefixOrder {
     const own = lease === 0n ? (await grantLease(this.#kv, this.#access, session, call)).id : lease;
     const prefix = prefixOf(name);
     const key = Buffer.concat([prefix, Buffer.from(own.toString(16))]);
-    const { succeeded, responses, header } = await this.#kv.txn(
+    const put: RequestOp = { op: "put", request: { key, value, lease: own } };
+    const update: TxnRequest = {
+      compare: [{ key, target: "value", value, result: "not-equal" }],
+      success: [put],
+      failure: [],
+    };
+    const reads = [{ key }, firstOf(prefix)].map((request): RequestOp => ({ op: "range", request }));
+    // Safety: one transaction, so that a new value can't bring back a key that was deleted meanwhile.
+    const { responses, header } = await this.#kv.txn(
       {
         compare: [{ key, target: "create", createRevision: 0, result: "equal" }],
-        success: [{ op: "put", request: { key, value, lease: own } }],
-        failure: [{ op: "range", request: { key } }],
+        success: [put, ...reads],
+        failure: [{ op: "txn", request: update }, ...reads],
       },
       this.#access.optionsOf(call),
     );
-    const [first] = responses;
-    const found = first?.op === "range" ? first.response.kvs[0] : undefined;
-    const createRevision = succeeded ? header.revision : found!.createRevision;
-    if (found && !Buffer.from(found.value).equals(value)) {
-      await this.#kv.put({ key, value, lease: own }, this.#access.optionsOf(call));
-    }
+    const [entered, first] = responses.flatMap((one) => (one.op === "range" ? one.response.kvs : []));
+    const { createRevision } = entered!;
+    // Safety: nothing may fail from here on for a caller who is first, since a failure deletes its key.
+    if (first!.createRevision === createRevision) return { key, lease: own, createRevision, header };
     try {
       const checkPermitted = this.#access.authorizeStream(call, prefix, endOf(prefix));
       await this.#waitForTurn(prefix, createRevision, call);
@@ -82,10 +98,7 @@ export class PrefixOrder {
     prefix: Buffer,
     call: RpcCall,
   ): Promise<{ readonly kv: KeyValue | undefined; readonly header: ResponseHeader }> {
-    const { kvs, header } = await this.#kv.range(
-      { key: prefix, rangeEnd: endOf(prefix), sortTarget: "create", sortOrder: "ascend", limit: 1 },
-      timeoutOf(call),
-    );
+    const { kvs, header } = await this.#kv.range(firstOf(prefix), timeoutOf(call));
     return { kv: kvs[0], header };
   }
 
@@ -138,6 +151,10 @@ export class PrefixOrder {
       await this.nextChanges({ key: last.key, startRevision: before.header.revision + 1, noPut: true }, call);
     }
   }
+}
+
+function firstOf(prefix: Buffer): RangeRequest {
+  return { key: prefix, rangeEnd: endOf(prefix), sortTarget: "create", sortOrder: "ascend", limit: 1 };
 }
 
 /** The prefix of the keys under a name. */
