@@ -1,6 +1,6 @@
 import type { JsonObject } from "@quorate/object";
-import { SERVER_WRITER } from "../src/plugins/server-writer.ts";
 import type { AdmissionFixture } from "./support/admission-fixture.ts";
+import { defineDials } from "./support/define-dials.ts";
 import { configMap, enforce } from "./support/policies.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
@@ -73,32 +73,6 @@ test(
     t.deepEqual(changed["data"], { a: "1", seen: "3", late: "yes" });
   }),
 );
-
-/** Dials are stored as v1. Both versions have `both`, and each has a field of its own. */
-async function defineDials(fixture: AdmissionFixture): Promise<void> {
-  const version = (name: string, own: JsonObject) => {
-    const item = { type: "object", properties: { both: { type: "string" }, ...own } };
-    const properties = { items: { type: "array", items: item } };
-    const schema = { openAPIV3Schema: { type: "object", properties } };
-    return { name, served: true, storage: name === "v1", schema };
-  };
-  const versions = [
-    version("v1", { added: { type: "string" } }),
-    version("v1beta1", { dropped: { type: "string", default: "d" } }),
-  ];
-  const names = { plural: "dials", singular: "dial", kind: "Dial", listKind: "DialList" };
-  const crd = await fixture.add({
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: "dials.example.com" },
-    spec: { group: "example.com", scope: "Cluster", names, versions },
-  });
-  const conditions = ["Established", "NamesAccepted"].map((type) => ({ type, status: "True" }));
-  const status = { acceptedNames: names, conditions, storedVersions: ["v1"] };
-  const context = { ...SERVER_WRITER, subresource: "status", namespace: "", now: "" } as const;
-  const crds = fixture.stores.store("apiextensions.k8s.io", "customresourcedefinitions");
-  await crds.update("", "dials.example.com", () => ({ ...crd, status }), context);
-}
 
 test(
   "a mutation in one version of a custom resource keeps the fields of the others",

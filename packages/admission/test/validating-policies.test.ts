@@ -1,3 +1,5 @@
+import { internalError } from "@quorate/object";
+import { defineDials } from "./support/define-dials.ts";
 import { configMap, enforce } from "./support/policies.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
@@ -134,4 +136,41 @@ test(
     });
     await t.notThrowsAsync(fixture.admit(policy));
   }),
+);
+
+test(
+  "a policy that fails open is skipped if its parameters, its version or its namespace can't be read",
+  withFixture(
+    async (t, fixture) => {
+      const webhook = { clientConfig: { url: "https://127.0.0.1/" }, conversionReviewVersions: ["v1"] };
+      await defineDials(fixture, { strategy: "Webhook", webhook });
+      const dial = await fixture.add({ apiVersion: "example.com/v1", kind: "Dial", metadata: { name: "d" } });
+      const matching = (group: string, version: string, resource: string, more = {}) => {
+        const rule = { apiGroups: [group], apiVersions: [version], resources: [resource], operations: ["*"] };
+        return { matchConstraints: { resourceRules: [rule], ...more } };
+      };
+      const namespaceSelector = { matchLabels: { a: "b" } };
+      const specs = [
+        { paramKind: { apiVersion: "example.com/v1beta1", kind: "Dial" } },
+        matching("example.com", "v1beta1", "dials"),
+        matching("", "v1", "secrets", { namespaceSelector }),
+      ];
+      const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s" } };
+      const writes = [
+        () => fixture.admit(configMap()),
+        () => fixture.admit(dial),
+        () => fixture.admit(secret, { operation: "DELETE", namespace: "gone", oldObject: secret }),
+      ];
+      const binding = { paramRef: { name: "d", parameterNotFoundAction: "Deny" } };
+      for (const [index, own] of specs.entries()) {
+        const spec = { ...own, validations: [{ expression: "false" }] };
+        const open = { ...spec, failurePolicy: "Ignore" };
+        await enforce(fixture, "Validating", { name: `open-${index}`, spec: open, binding });
+        await t.notThrowsAsync(writes[index]!);
+        await enforce(fixture, "Validating", { name: `closed-${index}`, spec, binding });
+        await t.throwsAsync(writes[index]!, { message: /no conversion|"gone" not found/ });
+      }
+    },
+    { convert: () => Promise.reject(internalError("no conversion")) },
+  ),
 );

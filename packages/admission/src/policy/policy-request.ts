@@ -5,7 +5,7 @@
 
 import type { Authorizer } from "@quorate/auth";
 import type { PolicyInput } from "@quorate/cel";
-import type { KubernetesObject } from "@quorate/object";
+import { type KubernetesObject, StatusError } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
 import type { AdmissionRequest } from "../admission.ts";
 import { ExpressionAuthorizer, requestAttributes } from "../matching/expression-authorizer.ts";
@@ -64,7 +64,7 @@ export class PolicyRequest {
 
   /**
    * A policy's evaluations for the request, in order; synchronous if nothing has to be looked up. Rejects
-   * with a 404 where the request's namespace is gone.
+   * where a lookup fails, as for a namespace that is gone, unless the policy fails open.
    */
   invocationsOf<Program>(bound: BoundPolicy<Program>): Invocations<Program> | Promise<Invocations<Program>> {
     const { policy, bindings } = bound;
@@ -72,7 +72,9 @@ export class PolicyRequest {
     if (matched === undefined) return [];
     const isPlain =
       policy.paramKind === undefined && bindings.every(({ criteria }) => criteria === undefined);
-    if (!isPlain || matched instanceof Promise) return this.#lookUp(bound, matched);
+    if (!isPlain || matched instanceof Promise || matched.resource !== this.request.resource) {
+      return this.#lookUp(bound, matched);
+    }
     return bindings.map((binding) => ({ policy, binding, matched, params: undefined }));
   }
 
@@ -80,23 +82,27 @@ export class PolicyRequest {
     { policy, bindings }: BoundPolicy<Program>,
     matching: MatchedResource | Promise<MatchedResource | undefined>,
   ): Promise<Invocations<Program>> {
-    const matched = await matching;
-    if (matched === undefined) return [];
     const { matcher, parameters } = this.#dependencies;
+    let matched: MatchedResource | undefined;
     try {
+      matched = await matching;
+      if (matched === undefined) return [];
       if (policy.paramKind !== undefined) parameters.resourceOf(policy.paramKind);
     } catch (error) {
       return [setupProblem(error, policy, undefined)];
     }
     const found: (Invocation<Program> | SetupProblem<Program>)[] = [];
     for (const binding of bindings) {
-      const narrowed =
-        binding.criteria === undefined || (await matcher.match(binding.criteria, this.request));
-      if (narrowed === undefined) continue;
       try {
-        for (const params of await this.#parametersOf(policy, binding)) {
-          found.push({ policy, binding, matched, params });
+        const narrowed =
+          binding.criteria === undefined || (await matcher.match(binding.criteria, this.request));
+        if (narrowed === undefined) continue;
+        const all = await this.#parametersOf(policy, binding);
+        // Converted here, so that the failurePolicy covers a conversion webhook that is down.
+        if (all.length > 0 && matched.resource !== this.request.resource) {
+          await Promise.all([this.objects.object(matched), this.objects.oldObject(matched)]);
         }
+        for (const params of all) found.push({ policy, binding, matched, params });
       } catch (error) {
         found.push(setupProblem(error, policy, binding));
       }
@@ -146,7 +152,9 @@ function setupProblem<Program>(
   policy: StoredPolicy<Program>,
   binding: StoredBinding | undefined,
 ): SetupProblem<Program> {
-  if (!(error instanceof PolicySetupError)) throw error;
+  // Deviation: if the policy fails closed, a failed lookup keeps its status, so that clients can retry.
+  const isProblem = error instanceof PolicySetupError || (policy.failsOpen && error instanceof StatusError);
+  if (!isProblem) throw error;
   const what = binding === undefined ? "policy" : "binding";
   return { policy, binding, problem: `failed to configure ${what}: ${error.message}` };
 }

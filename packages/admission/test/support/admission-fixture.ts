@@ -8,7 +8,7 @@ import { SystemClock, seededRandom } from "@quorate/base";
 import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import type { KubernetesObject } from "@quorate/object";
-import { type ObjectStores, openObjectStores } from "@quorate/registry";
+import { type ConvertObjects, type ObjectStores, openObjectStores } from "@quorate/registry";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { Admission, AdmissionRequest, Operation } from "../../src/admission.ts";
 import type { AdmissionSettings } from "../../src/admission-settings.ts";
@@ -52,6 +52,7 @@ export interface FixtureOptions extends AdmissionSettings {
   readonly prepareKv?: (kv: LocalKv) => void;
   readonly podSecurity?: PodSecurityConfiguration;
   readonly manifests?: ManifestSources;
+  readonly convert?: ConvertObjects;
 }
 
 export async function openFixture(options: FixtureOptions = {}): Promise<AdmissionFixture> {
@@ -60,7 +61,7 @@ export async function openFixture(options: FixtureOptions = {}): Promise<Admissi
   const schema = builtinSchema();
   const kv = await LocalKv.open({ clock });
   options.prepareKv?.(kv);
-  const stores = openObjectStores({ kv, schema, clock, random });
+  const stores = openObjectStores({ kv, schema, clock, random, convert: options.convert });
   await stores.ready();
   const { authorizer = allowing("*"), ...plugins } = options;
   const admission = builtinAdmission({ stores, authorizer, schema, clock, random, ...plugins });
