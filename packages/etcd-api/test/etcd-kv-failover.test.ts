@@ -1,6 +1,6 @@
 /** What the client does when endpoints break, freeze, are of another cluster or are not there. */
 import { Readable } from "node:stream";
-import type { CallOptions, Change, Kv, RangePiece } from "@quorate/mvcc";
+import type { CallOptions, Change, Kv, RangePiece, ResponseHeader } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import { EtcdAdminClient, type EtcdKvClientOptions, openEtcdKv, startEtcdApi } from "../src/index.ts";
 import { CuttableProxy } from "./cuttable-proxy.ts";
@@ -57,6 +57,7 @@ class Follower {
   readonly #kv: Kv;
   #revision: number;
   #waiting: (() => void) | undefined;
+  #isStopped = false;
 
   constructor(kv: Kv, revision: number) {
     this.#kv = kv;
@@ -72,6 +73,10 @@ class Follower {
     }
   }
 
+  stop(): void {
+    this.#isStopped = true;
+  }
+
   #follow(): void {
     this.#kv.watch(
       { ...ALL, startRevision: this.#revision + 1 },
@@ -84,7 +89,7 @@ class Follower {
         closed: (error) => {
           const code = (error as { code?: string } | undefined)?.code;
           this.closings.push(code);
-          if (code === "UNAVAILABLE") this.#follow();
+          if (code === "UNAVAILABLE" && !this.#isStopped) this.#follow();
           this.#waiting?.();
         },
       },
@@ -217,6 +222,62 @@ test("an endpoint of another cluster is never used", async (t) => {
   await untilLeft(second);
   await t.throwsAsync(kv.put({ key: b("a"), value: b("3") }, { timeoutMs: 300 }));
   t.true(notes.some((line) => line.includes("another cluster")));
+});
+
+/** A client that has seen revision 3, and the means to put another store at its address. */
+async function beforeRestore(t: ExecutionContext, others: readonly string[] = []) {
+  let backend = await localBackend();
+  let api = await startEtcdApi({ backend, listenUrls: ["http://127.0.0.1:0"] });
+  const listenUrls = api.urls;
+  const reasons: string[] = [];
+  const kv = openEtcdKv({
+    endpoints: [...listenUrls, ...others],
+    replaced: ({ message }) => void reasons.push(message),
+  });
+  const stop = () => api.close(0).then(() => backend.kv.close());
+  t.teardown(() => kv.close().then(stop));
+  // Only its watch tells the client of these writes.
+  const follower = new Follower(kv, await kv.barrier());
+  for (const key of ["a", "b"]) await backend.kv.put({ key: b(key), value: b("1") });
+  await follower.until(() => follower.changes.length === 2);
+  follower.stop();
+  const restore = async (revision: number, reported: Partial<ResponseHeader> = {}) => {
+    await stop();
+    backend = await localBackend();
+    while (backend.kv.store.revision < revision) await backend.kv.put({ key: b("a"), value: b("2") });
+    const own = await backend.kv.status();
+    backend.kv.status = async () => ({ ...own, header: { ...own.header, ...reported } });
+    api = await startEtcdApi({ backend, listenUrls });
+  };
+  return { kv, reasons, restore };
+}
+
+test("a store that went back to an earlier revision is reported, and not used", async (t) => {
+  const { kv, reasons, restore } = await beforeRestore(t);
+  await restore(2);
+  await t.throwsAsync(kv.barrier(), { message: /went back from revision 3 to 2/ });
+  t.is(reasons.length, 1);
+});
+
+test("a member that only lags is used", async (t) => {
+  const { kv, reasons, restore } = await beforeRestore(t);
+  await restore(3, { revision: 2 });
+  t.is(await kv.barrier(), 3);
+  t.deepEqual(reasons, []);
+});
+
+test("a store that became another cluster is reported", async (t) => {
+  const { kv, reasons, restore } = await beforeRestore(t);
+  await restore(5, { clusterId: 99n });
+  await t.throwsAsync(kv.barrier(), { message: /is now cluster 63/ });
+  t.is(reasons.length, 1);
+});
+
+test("a store is not reported as replaced while one of its endpoints is silent", async (t) => {
+  const { kv, reasons, restore } = await beforeRestore(t, ["http://127.0.0.1:1"]);
+  await restore(5, { clusterId: 99n });
+  await t.throwsAsync(kv.barrier({ timeoutMs: 300 }));
+  t.deepEqual(reasons, []);
 });
 
 test("an aborted call ends with the signal's reason", async (t) => {

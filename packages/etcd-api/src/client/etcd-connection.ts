@@ -65,6 +65,7 @@ export class EtcdConnection {
   #onLost: ((failure: EtcdFailure) => void) | undefined;
   #isClosed = false;
   #respondedAt = Number.NEGATIVE_INFINITY;
+  #revision = 0;
 
   private constructor(endpoint: EndpointAddress, options: ConnectionOptions) {
     this.endpoint = endpoint;
@@ -116,6 +117,11 @@ export class EtcdConnection {
     return this.#hello?.header?.cluster_id ?? 0n;
   }
 
+  /** The highest revision that the member has reported, in a response or on a stream. */
+  get revision(): number {
+    return this.#revision;
+  }
+
   /** Whether the member knew a leader when we connected. */
   get hasLeader(): boolean {
     return (this.#hello?.leader ?? 0n) !== 0n;
@@ -149,7 +155,7 @@ export class EtcdConnection {
     return this.#client.makeBidiStreamRequest(
       path,
       (message: Encodable<Request>) => encoder.encode(message),
-      (bytes) => decoder.decode(bytes),
+      (bytes) => this.#noteRevision(decoder.decode(bytes)),
       this.#metadata,
       options.timeoutMs === undefined ? {} : { deadline: this.#deadline(options.timeoutMs) },
     );
@@ -178,7 +184,7 @@ export class EtcdConnection {
       const call = this.#client.makeUnaryRequest(
         path,
         (message: Encodable<Request>) => encoder.encode(message),
-        (bytes) => decoder.decode(bytes),
+        (bytes) => this.#noteRevision(decoder.decode(bytes)),
         request,
         metadata,
         { deadline: this.#deadline(timeoutMs) },
@@ -205,6 +211,12 @@ export class EtcdConnection {
     const failure = failureOf(this.endpoint.text, code, details ?? "");
     if (code !== GRPC.DEADLINE_EXCEEDED || this.#respondedAt <= askedAt) return failure;
     return new EtcdFailure(failure.code, failure.message, failure.outcome, false);
+  }
+
+  #noteRevision<Message>(message: Message): Message {
+    const revision = (message as { header?: { revision: number } }).header?.revision ?? 0;
+    this.#revision = Math.max(this.#revision, revision);
+    return message;
   }
 
   #givenUp(outcome: Outcome): EtcdFailure {

@@ -4,10 +4,13 @@
  * succeeds or their call times out.
  *
  * Safety: another endpoint is used only if it has the same cluster ID as the first. Revisions of another
- * cluster are unrelated, and a watch cache would mix them.
+ * cluster are unrelated, and a watch cache would mix them. So are those of a store that was restored or
+ * emptied, which an owner with a cache learns of through `replaced`.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import type { Clock, Random } from "@quorate/base";
+import { type Clock, CodedError, type Random } from "@quorate/base";
+import { rangeMessage } from "./client-messages.ts";
+import { METHODS } from "./client-methods.ts";
 import type { EndpointAddress } from "./endpoint-address.ts";
 import { type ConnectionOptions, EtcdConnection, type EtcdTls } from "./etcd-connection.ts";
 import { EtcdFailure } from "./etcd-failure.ts";
@@ -21,6 +24,10 @@ export interface EndpointsOptions extends Omit<ConnectionOptions, "tls"> {
   readonly clock: Clock;
   /** Logs a failover, and when no endpoint responds. */
   readonly note: (text: string) => void;
+  /** The key that a linearizable read asks for. */
+  readonly barrierKey: Uint8Array;
+  /** See EtcdKvClientOptions. */
+  readonly replaced: ((reason: Error) => void) | undefined;
 }
 
 /** Bound: the pause after all endpoints have failed. */
@@ -34,7 +41,10 @@ export class EtcdEndpoints {
   #search: Promise<EtcdConnection> | undefined;
   #first = 0;
   #failedRounds = 0;
-  #clusterId: bigint | undefined;
+  /** The connection that is or was last in use. */
+  #last: EtcdConnection | undefined;
+  /** The highest revision that was seen on the connections before it. */
+  #revision = 0;
   #closed: Error | undefined;
   #lastFailure: EtcdFailure | undefined;
 
@@ -103,11 +113,14 @@ export class EtcdEndpoints {
     if (this.#failedRounds > 0) await this.#pause();
     const { endpoints } = this.#options;
     const failures: string[] = [];
+    const clusterIds: bigint[] = [];
     let leaderless: EtcdConnection | undefined;
     for (let i = 0; i < endpoints.length && !this.#closed; i++) {
       const endpoint = endpoints[(this.#first + i) % endpoints.length]!;
       try {
         const connection = await this.#open(endpoint);
+        clusterIds.push(connection.clusterId);
+        await this.#admit(connection);
         if (connection.hasLeader) {
           leaderless?.close();
           return this.#use(connection);
@@ -119,6 +132,8 @@ export class EtcdEndpoints {
       }
     }
     if (leaderless && !leaderless.isClosed && !this.#closed) return this.#use(leaderless);
+    leaderless?.close();
+    if (clusterIds.length === endpoints.length) this.#checkCluster(clusterIds);
     this.#failedRounds++;
     if (this.#closed) throw this.#closed;
     const text = `no endpoint of the store responds: ${failures.join("; ")}`;
@@ -129,16 +144,57 @@ export class EtcdEndpoints {
 
   async #open(endpoint: EndpointAddress): Promise<EtcdConnection> {
     const tls = endpoint.secure ? await this.#options.tls?.() : undefined;
-    const connection = await EtcdConnection.open(endpoint, { ...this.#options, tls });
-    const expected = this.#clusterId;
-    if (expected !== undefined && connection.clusterId !== expected) {
+    return EtcdConnection.open(endpoint, { ...this.#options, tls });
+  }
+
+  get #seenRevision(): number {
+    return Math.max(this.#revision, this.#last?.revision ?? 0);
+  }
+
+  /** Closes the connection and throws, unless its member continues the history that was seen so far. */
+  async #admit(connection: EtcdConnection): Promise<void> {
+    const expected = this.#last?.clusterId ?? connection.clusterId;
+    try {
+      if (connection.clusterId !== expected) {
+        const ids = `${connection.clusterId.toString(16)} instead of ${expected.toString(16)}`;
+        const fix = "list the endpoints of one cluster only, and restart their clients after a restore";
+        const text = `${connection.endpoint.text} is of another cluster (${ids}): ${fix}`;
+        this.#options.note(text);
+        throw new EtcdFailure("UNAVAILABLE", text, "refused", true);
+      }
+      await this.#checkRevision(connection);
+    } catch (error) {
       connection.close();
-      const ids = `${connection.clusterId.toString(16)} instead of ${expected.toString(16)}`;
-      const text = `${endpoint.text} is of another cluster (${ids}): list the endpoints of one cluster only`;
-      this.#options.note(text);
-      throw new EtcdFailure("UNAVAILABLE", text, "refused", true);
+      throw error;
     }
-    return connection;
+  }
+
+  /** A member that is behind may only lag: a linearizable read tells. */
+  async #checkRevision(connection: EtcdConnection): Promise<void> {
+    const { replaced, barrierKey, connectTimeoutMs } = this.#options;
+    const seen = this.#seenRevision;
+    if (!replaced || connection.revision >= seen) return;
+    const read = rangeMessage({ key: barrierKey, countOnly: true });
+    await connection.unary(METHODS.range, read, { timeoutMs: connectTimeoutMs });
+    if (connection.revision >= seen) return;
+    throw this.#giveUp(`went back from revision ${seen} to ${connection.revision}`);
+  }
+
+  /** `ids` are those of all endpoints. While one is silent, the cluster may still be there. */
+  #checkCluster(ids: readonly bigint[]): void {
+    const [id, ...others] = new Set(ids);
+    const expected = this.#last?.clusterId ?? id;
+    if (!this.#options.replaced || others.length > 0 || id === expected) return;
+    this.#giveUp(`is now cluster ${id!.toString(16)} instead of ${expected!.toString(16)}`);
+  }
+
+  #giveUp(change: string): Error {
+    const { endpoints, replaced } = this.#options;
+    const text = `the store at ${endpoints.map((endpoint) => endpoint.text).join(", ")} ${change}`;
+    const reason = new CodedError("UNAVAILABLE", `${text}: it was restored or emptied`);
+    if (!this.#closed) replaced?.(reason);
+    this.close(reason);
+    return reason;
   }
 
   #use(connection: EtcdConnection): EtcdConnection {
@@ -146,7 +202,8 @@ export class EtcdEndpoints {
       connection.close(this.#closed);
       throw this.#closed;
     }
-    this.#clusterId ??= connection.clusterId;
+    this.#revision = this.#seenRevision;
+    this.#last = connection;
     this.#failedRounds = 0;
     this.#lastFailure = undefined;
     this.#current = connection;

@@ -29,6 +29,11 @@ export interface EtcdKvClientOptions {
   readonly random?: Random;
   /** Logs a failover, and when no endpoint responds. */
   readonly note?: (text: string) => void;
+  /**
+   * For an owner that keeps what it has read. Called once if the store turns out to be restored or emptied:
+   * its revision went back, or all endpoints are of one other cluster. All later calls fail with `reason`.
+   */
+  readonly replaced?: (reason: Error) => void;
 }
 
 const REQUEST_TIMEOUT_MS = 7_000;
@@ -45,6 +50,7 @@ export function openEtcdKv(options: EtcdKvClientOptions): Kv {
   const { tls, clock = new SystemClock() } = options;
   if (options.endpoints.length === 0) throw new CodedError("BAD_ENDPOINT", "an etcd endpoint is required");
   const requestTimeoutMs = options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
+  const barrierKey = Buffer.from(options.barrierKey ?? "\0");
   const endpoints = new EtcdEndpoints({
     endpoints: options.endpoints.map((text) => parseEndpoint(text, tls !== undefined)),
     tls: typeof tls === "function" || tls === undefined ? tls : () => tls,
@@ -55,7 +61,8 @@ export function openEtcdKv(options: EtcdKvClientOptions): Kv {
     keepAliveTimeoutMs: options.keepAliveTimeoutMs ?? KEEP_ALIVE_TIMEOUT_MS,
     progressKey: Buffer.from(options.progressKey ?? PROGRESS_KEY),
     note: options.note ?? (() => {}),
+    barrierKey,
+    replaced: options.replaced,
   });
-  const barrierKey = Buffer.from(options.barrierKey ?? "\0");
   return new EtcdKv({ endpoints, clock, requestTimeoutMs, barrierKey });
 }

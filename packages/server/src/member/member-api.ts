@@ -45,6 +45,8 @@ export interface OverrideConnections {
   readonly stores: readonly StoreOverride[];
   /** Empty without API workers. */
   readonly shared: readonly SharedOverride[];
+  /** Resolves with the reason when the member can't go on with one of them. */
+  readonly failed: Promise<Error>;
   /** Waits for each store, and warns of objects in `main` that the overrides hide. */
   untilResponding(main: Kv): Promise<void>;
   close(): Promise<void>;

@@ -2,7 +2,7 @@
  * The connections of a member to the stores of --etcd-servers-overrides. They use the certificates of
  * --etcd-servers, as in kube-apiserver. API workers share them over one socket each.
  */
-import { prefixEnd } from "@quorate/base";
+import { CodedError, prefixEnd } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { listenKvSocket } from "@quorate/replica/kv-socket";
@@ -18,12 +18,16 @@ const PROBE_KEY = "/health";
 const PROGRESS_KEY = "/quorate/watch-progress";
 const FLAG = "--etcd-servers-overrides";
 
-/** A client of an etcd that holds objects. `flag` names its servers in errors. */
+/**
+ * A client of an etcd that holds objects. `flag` names its servers in errors. `failed` must end the member:
+ * its caches hold objects and revisions that the store no longer has.
+ */
 export function openObjectEtcd(
   etcd: ExternalEtcd,
   flag: string,
   keyPrefix: string,
   log: Logger,
+  failed: (reason: Error) => void,
 ): Promise<Kv> {
   return openExternalEtcd(
     etcd,
@@ -32,6 +36,8 @@ export function openObjectEtcd(
       note: (line) => log.info({ part: "etcd" }, line),
       barrierKey: keyPrefix + PROBE_KEY,
       progressKey: keyPrefix + PROGRESS_KEY,
+      replaced: ({ message }) =>
+        failed(new CodedError("STORE_REPLACED", `${flag}: ${message}; start this member again to load it`)),
     },
   );
 }
@@ -40,10 +46,11 @@ export function openObjectEtcd(
 export async function openOverrideStores(options: MemberOptions, log: Logger): Promise<OverrideConnections> {
   const { storeOverrides = [], apiWorkers } = options;
   const { keyPrefix } = options.apiServer;
+  const failure = Promise.withResolvers<Error>();
   const stores = await Promise.all(
     storeOverrides.map(async (override) => ({
       ...override,
-      kv: await openObjectEtcd(override, FLAG, keyPrefix, log),
+      kv: await openObjectEtcd(override, FLAG, keyPrefix, log, failure.resolve),
     })),
   );
   const listeners = await Promise.all(
@@ -54,6 +61,7 @@ export async function openOverrideStores(options: MemberOptions, log: Logger): P
   );
   return {
     stores,
+    failed: failure.promise,
     shared: listeners.map(({ shared }) => shared),
     untilResponding: async (main) => {
       for (const { kv, servers, resources, keyPrefixes } of stores) {

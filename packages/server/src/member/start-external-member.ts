@@ -50,11 +50,13 @@ export async function startExternalMember(
 ): Promise<RunningMember> {
   const credentials = await readCredentials(options);
   await checkSecurePort(options);
+  const failure = Promise.withResolvers<Error>();
   const kv = await openObjectEtcd(
     options.externalStore!,
     ETCD_FLAGS.servers,
     options.apiServer.keyPrefix,
     log,
+    failure.resolve,
   );
   const overrides = await openOverrideStores(options, log);
   const shared = options.apiWorkers > 1 ? await shareKv(kv) : undefined;
@@ -82,10 +84,14 @@ export async function startExternalMember(
     get leader() {
       return election?.isLeader ? options.name : undefined;
     },
-    ended: opening.then(
-      (api) => api.server.ended,
-      (error: Error) => error,
-    ),
+    ended: Promise.race([
+      failure.promise,
+      overrides.failed,
+      opening.then(
+        (api) => api.server.ended,
+        (error: Error) => error,
+      ),
+    ]),
     untilReady: async () => {
       await (await opening).bootstrapped();
     },

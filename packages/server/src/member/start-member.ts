@@ -181,6 +181,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
     // The replica's error takes precedence over errors that it causes.
     ended: Promise.race([
       replica.exited,
+      ...(overrides ? [overrides.failed] : []),
       failedToOpen.then(async (error) => reasonOf(replica, error)),
       serverEnded.then((error) => error ?? replica.exited),
     ]),

@@ -43,6 +43,8 @@ export interface ExternalEtcdOptions {
   readonly barrierKey?: string;
   /** A key that may be written to determine watch progress. */
   readonly progressKey?: string;
+  /** Called if the store turns out to be restored or emptied; the client is closed then. */
+  readonly replaced?: (reason: Error) => void;
 }
 
 /**
