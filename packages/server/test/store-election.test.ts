@@ -1,5 +1,5 @@
 import { ManualClock } from "@quorate/base";
-import { type CallOptions, type Kv, LocalKv } from "@quorate/mvcc";
+import { type CallOptions, type Kv, LocalKv, type WatchSink } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import { StoreElection } from "../src/member/store-election.ts";
 
@@ -153,4 +153,20 @@ test("resigning does not wait long for a store that is gone", async (t) => {
   };
   await only.stop();
   t.is(timeoutMs, 1_000);
+});
+
+test("one watch outlasts the renewals, and one that failed is started again", async (t) => {
+  const { kv, candidate, pass } = await open(t);
+  const sinks: WatchSink[] = [];
+  const watch = kv.watch.bind(kv);
+  kv.watch = (request, sink) => {
+    sinks.push(sink);
+    return watch(request, sink);
+  };
+  candidate("a");
+  await pass(11_000);
+  t.is(sinks.length, 1);
+  sinks[0]!.closed(new Error("cut off"));
+  await pass(3_500);
+  t.is(sinks.length, 2);
 });

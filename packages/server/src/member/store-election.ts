@@ -47,6 +47,7 @@ export class StoreElection implements Leadership {
   #lease: LeaseId = 0n;
   #isLeader = false;
   #isStopped = false;
+  #isInRound = false;
   #timer: Timer | undefined;
   #endTimer: Timer | undefined;
   #watch: Watch | undefined;
@@ -83,6 +84,7 @@ export class StoreElection implements Leadership {
 
   /** One round, of the leader as of any other candidate. */
   async #campaign(): Promise<void> {
+    this.#isInRound = true;
     try {
       const asked = this.#options.clock.now();
       if (!(await this.#hasLease())) return;
@@ -93,6 +95,8 @@ export class StoreElection implements Leadership {
       this.#await(revision);
     } catch (error) {
       this.#failed(error);
+    } finally {
+      this.#isInRound = false;
     }
   }
 
@@ -128,24 +132,28 @@ export class StoreElection implements Leadership {
     return { isUs: succeeded || wasOurs, revision: header.revision };
   }
 
-  /** Waits until the key changes, or our lease is due for renewal. */
+  /**
+   * Waits until the key changes, or our lease is due for renewal. The watch outlasts renewals: etcd takes up
+   * to 100 ms to sync a new one, and every response of the Kv waits for that.
+   */
   #await(revision: number): void {
-    const again = (): void => {
-      if (this.#isStopped) return;
-      this.#watch?.cancel();
-      this.#after(0, () => void this.#campaign());
-    };
+    const again = (): void => void this.#campaign();
     const batch = ({ changes }: { readonly changes: readonly unknown[] }): void => {
       if (changes.length === 0) return;
+      this.#watch?.cancel();
+      this.#watch = undefined;
       this.#setLeader(false);
-      again();
+      // A round that is under way reads the change, or its new watch delivers it again.
+      if (!this.#isInRound) this.#after(0, again);
+    };
+    // The next round starts it again: a failed watch must not cause a busy loop.
+    const closed = (): void => {
+      if (this.#watch === watch) this.#watch = undefined;
     };
     this.#after(this.#leaseMs / RENEWALS, again);
-    // A failed watch must not cause a busy loop.
-    this.#watch = this.#options.kv.watch(
-      { key: this.#key, startRevision: revision + 1 },
-      { batch, closed: () => {} },
-    );
+    if (this.#watch) return;
+    const watch = this.#options.kv.watch({ key: this.#key, startRevision: revision + 1 }, { batch, closed });
+    this.#watch = watch;
   }
 
   #leadUntil(end: number): void {
