@@ -13,6 +13,8 @@ const SILENCE_MS = 180_000;
 export interface ReflectorHandlers {
   readonly seen: (object: KubernetesObject) => void;
   readonly gone: (uid: string) => void;
+  /** After the objects of each list. */
+  readonly listed?: () => void;
 }
 
 /** What is watched. */
@@ -66,6 +68,7 @@ export class Reflector {
       this.#seen({ ...of, ...item });
     }
     for (const uid of [...this.#uids]) if (!there.has(uid)) this.#gone(uid);
+    this.#handlers.listed?.();
     return list.metadata.resourceVersion ?? "";
   }
 

@@ -70,7 +70,8 @@ const CONTROLLERS: Readonly<Record<string, Start>> = lookupTable<Start>({
     replicaSetController("ReplicaSet", of("replicasets"), of("pods"), log),
   "replicationcontroller-controller": (of, log) =>
     replicaSetController("ReplicationController", of("replicationcontrollers"), of("pods"), log),
-  "deployment-controller": (of, log) => deploymentController(of("deployments"), of("replicasets"), log),
+  "deployment-controller": (of, log) =>
+    deploymentController(of("deployments"), of("replicasets"), of("pods"), log),
   "job-controller": (of, log) => jobController(of("jobs"), of("pods"), log),
   "cronjob-controller": (of, log) => cronJobController(of("cronjobs"), of("jobs"), log),
   "daemonset-controller": (of, log) => {
@@ -117,11 +118,13 @@ export function startWorkloads(
   const controllers = Object.entries(realControllers ? INFRASTRUCTURE : CONTROLLERS).map(([name, start]) => {
     const api = openApiClient(access, name);
     clients.push(api);
+    const used: ObjectCache[] = [];
     const of: Caches = (resource) => {
       const cache =
         caches.get(resource) ?? ObjectCache.watch(shared, { prefix: PREFIXES[resource], resource }, log);
       caches.set(resource, cache);
-      return cache.writingAs(api, name);
+      used.push(cache);
+      return cache.writingAs(api, name, used);
     };
     return start(of, log, api);
   });

@@ -44,7 +44,7 @@ async function stageOf(t: ExecutionContext, plane: ControlPlane, namespace: stri
     list: async (resource) => ((await call("GET", resource)) as { items: object[] }).items,
     patch: async (path, change) =>
       void (await call("PATCH", path, change, "application/strategic-merge-patch+json")),
-    delete: async (path) => void (await call("DELETE", path)),
+    delete: async (path, options) => void (await call("DELETE", path, options)),
     expect: async (read, outcome) => {
       for (const endMs = Date.now() + WAIT_MS; ; await delay(150)) {
         const found = await read().catch(String);

@@ -43,6 +43,7 @@ export function daemonSetController(caches: DaemonSetCaches, log: Log): OwnerCon
     log,
     owners: sets,
     owned: [pods],
+    adopts: true,
     sync: (set) => sync(set, caches),
   });
   nodes.onChange(() => controller.addAll(sets.all()));
@@ -105,10 +106,11 @@ async function sync(
     .map((node) => node.metadata.name!);
   const isOld = ({ metadata }: KubernetesObject): boolean => metadata.labels?.[HASH_LABEL] !== hash;
   await Promise.all(wanted.filter((node) => !byNode.has(node)).map((node) => pods.create(podFor(set, node))));
-  for (const [node, pod] of byNode) if (!wanted.includes(node)) await pods.delete(pod);
+  // An adopted pod may be the second on its node.
+  const staying = [...byNode].filter(([node]) => wanted.includes(node)).map(([, pod]) => pod);
+  for (const pod of own) if (!staying.includes(pod)) await pods.delete(pod);
   const strategy = objectIn(set.spec, "updateStrategy");
   if (stringIn(strategy, "type") !== "OnDelete") {
-    const staying = own.filter((pod) => wanted.includes(nodeOf(pod)));
     const limit = share(objectIn(strategy, "rollingUpdate")["maxUnavailable"], wanted.length, true);
     let room = Math.max(limit, 1) - (wanted.length - availability(staying, set).available);
     // Replacing a pod that is not available costs no availability.

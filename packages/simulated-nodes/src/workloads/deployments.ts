@@ -12,10 +12,10 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { hasCondition, type ObjectCache } from "./object-cache.ts";
+import { controllerUid, hasCondition, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
-import { referenceTo, templateHash } from "./pods-of-template.ts";
-import { type RolloutSet, recreateStep, rollingStep, rolloutBounds } from "./rollout.ts";
+import { hasTerminated, isActive, referenceTo, templateHash } from "./pods-of-template.ts";
+import { isRecreated, type RolloutSet, recreateStep, rollingStep, rolloutBounds } from "./rollout.ts";
 
 const HASH_LABEL = "pod-template-hash";
 const REVISION = "deployment.kubernetes.io/revision";
@@ -31,15 +31,28 @@ const PAUSED = {
 };
 
 /** The controller; it runs until it is stopped. */
-export function deploymentController(deployments: ObjectCache, sets: ObjectCache, log: Log): OwnerController {
-  return new OwnerController({
+export function deploymentController(
+  deployments: ObjectCache,
+  sets: ObjectCache,
+  pods: ObjectCache,
+  log: Log,
+): OwnerController {
+  const controller = new OwnerController({
     name: "deployment-controller",
     kind: "Deployment",
     log,
     owners: deployments,
     owned: [sets],
-    sync: (deployment) => new Rollout(deployment, deployments, sets).run(),
+    adopts: true,
+    sync: (deployment) => new Rollout(deployment, deployments, sets, pods).run(),
   });
+  // The end of a terminating pod does not show in its ReplicaSet's status.
+  pods.onChange((pod) => {
+    const set = isActive(pod) ? undefined : sets.findByUid(controllerUid(pod));
+    const deployment = set && deployments.findByUid(controllerUid(set));
+    if (deployment && isRecreated(deployment.spec)) controller.addAll([deployment]);
+  });
+  return controller;
 }
 
 function plainTemplate(set: KubernetesObject): JsonObject {
@@ -52,23 +65,16 @@ function revisionOf({ metadata }: KubernetesObject): number {
   return Number(metadata.annotations?.[REVISION] ?? 0);
 }
 
-function asRolloutSet({ metadata, spec, status }: KubernetesObject): RolloutSet {
-  return {
-    name: metadata.name!,
-    wanted: numberIn(spec, "replicas"),
-    replicas: numberIn(status, "replicas"),
-    available: numberIn(status, "availableReplicas"),
-  };
-}
-
 /** One reconcile of one Deployment. */
 class Rollout {
   readonly #deployment: KubernetesObject;
   readonly #deployments: ObjectCache;
   readonly #sets: ObjectCache;
+  readonly #pods: ObjectCache;
   readonly #replicas: number;
 
-  constructor(deployment: KubernetesObject, deployments: ObjectCache, sets: ObjectCache) {
+  constructor(deployment: KubernetesObject, deployments: ObjectCache, sets: ObjectCache, pods: ObjectCache) {
+    this.#pods = pods;
     this.#deployment = deployment;
     this.#deployments = deployments;
     this.#sets = sets;
@@ -84,9 +90,8 @@ class Rollout {
     else {
       await this.#numberRevision(current);
       const old = this.#all().filter((set) => set !== this.#current());
-      const sets = [asRolloutSet(this.#current()!), old.map(asRolloutSet)] as const;
-      const isRecreated = stringIn(objectIn(spec, "strategy"), "type") === "Recreate";
-      const step = isRecreated
+      const sets = [this.#asRolloutSet(this.#current()!), old.map((set) => this.#asRolloutSet(set))] as const;
+      const step = isRecreated(spec)
         ? recreateStep(this.#replicas, ...sets)
         : rollingStep(this.#replicas, ...sets, rolloutBounds(spec, this.#replicas));
       const isHeld = isTrueIn(spec, "paused") && old.some((set) => numberIn(set.spec, "replicas") > 0);
@@ -99,6 +104,17 @@ class Rollout {
       await this.#forgetOld(old);
     }
     return this.#writeStatus();
+  }
+
+  /** For Recreate, terminating pods count too. */
+  #asRolloutSet({ metadata, spec, status }: KubernetesObject): RolloutSet {
+    const pods = isRecreated(this.#deployment.spec) ? this.#pods.ownedBy(metadata.uid!) : [];
+    return {
+      name: metadata.name!,
+      wanted: numberIn(spec, "replicas"),
+      replicas: Math.max(numberIn(status, "replicas"), pods.filter((pod) => !hasTerminated(pod)).length),
+      available: numberIn(status, "availableReplicas"),
+    };
   }
 
   #all(): KubernetesObject[] {
@@ -188,7 +204,7 @@ class Rollout {
     const { spec } = this.#deployment;
     const kept = hasField(spec, "revisionHistoryLimit") ? numberIn(spec, "revisionHistoryLimit") : 10;
     const empty = old.filter(
-      (set) => numberIn(set.spec, "replicas") === 0 && numberIn(set.status, "replicas") === 0,
+      (set) => numberIn(set.spec, "replicas") === 0 && this.#asRolloutSet(set).replicas === 0,
     );
     empty.sort((a, b) => revisionOf(a) - revisionOf(b));
     for (const set of empty.slice(0, Math.max(empty.length - kept, 0))) await this.#sets.delete(set);
@@ -205,7 +221,13 @@ class Rollout {
     const wanted = this.#all().reduce((total, set) => total + numberIn(set.spec, "replicas"), 0);
     const isPaused = isTrueIn(spec, "paused");
     const least = this.#replicas - rolloutBounds(spec, this.#replicas).missing;
-    const isComplete = updated === this.#replicas && replicas === updated && available === updated;
+    const before = objectsIn(status, "conditions").find((one) => stringIn(one, "type") === "Progressing");
+    const name = current?.metadata.name ?? "";
+    const progressed = `ReplicaSet "${name}" has successfully progressed.`;
+    // Scaling, or a pod that fails later, does not begin another rollout.
+    const wasComplete = stringIn(before, "message") === progressed;
+    const isComplete =
+      replicas === updated && (wasComplete || (updated === this.#replicas && available === updated));
     const counts = {
       replicas,
       updatedReplicas: updated,
@@ -215,12 +237,10 @@ class Rollout {
       observedGeneration: numberIn(metadata, "generation"),
     };
     const isMoving = Object.entries(counts).some(([name, value]) => numberIn(status, name) !== value);
-    const before = objectsIn(status, "conditions").find((one) => stringIn(one, "type") === "Progressing");
     const deadlineMs = 1000 * (numberIn(spec, "progressDeadlineSeconds") || DEADLINE_SECONDS);
     const leftMs = Date.parse(stringIn(before, "lastUpdateTime")) + deadlineMs - Date.now();
     const isLate = !isComplete && !isMoving && !isPaused && leftMs <= 0;
     const failure = this.#all().flatMap((set) => objectsIn(set.status, "conditions"))[0];
-    const name = current?.metadata.name ?? "";
     const conditions = [
       available >= least
         ? condition("Available", true, "MinimumReplicasAvailable", "Deployment has minimum availability.")
@@ -236,12 +256,7 @@ class Rollout {
       isPaused
         ? PAUSED
         : isComplete
-          ? condition(
-              "Progressing",
-              true,
-              "NewReplicaSetAvailable",
-              `ReplicaSet "${name}" has successfully progressed.`,
-            )
+          ? condition("Progressing", true, "NewReplicaSetAvailable", progressed)
           : isLate
             ? condition(
                 "Progressing",

@@ -10,14 +10,15 @@ import {
   objectIn,
   objectsIn,
   stringIn,
-  stringMapIn,
 } from "@quorate/object";
 import { failureAction, hasTooManyRestarts } from "./job-failures.ts";
+import { completedIndexes, formatIndexes, freeIndexes, indexedPod, indexOf } from "./job-indexes.ts";
 import { hasCondition, keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
-import { isActive, isReady, podOf } from "./pods-of-template.ts";
+import { byDeletionOrder, isActive, isReady, podOf } from "./pods-of-template.ts";
 
-const INDEX = "batch.kubernetes.io/job-completion-index";
+/** The `managedBy` of Jobs that this controller runs. */
+const MANAGERS = ["", "kubernetes.io/job-controller"];
 const BACK_OFF_LIMIT = 6;
 /** The backoff after a failure, doubled each time. */
 const FIRST_PAUSE_MS = 10_000;
@@ -105,6 +106,7 @@ async function sync(
   const end = trueCondition(job, "Complete") ?? trueCondition(job, "Failed");
   if (end !== undefined) return expire(job, end, jobs);
   const { spec, status } = job;
+  if (!MANAGERS.includes(stringIn(spec, "managedBy"))) return undefined;
   const own = pods.ownedBy(job.metadata.uid!);
   // A pod that was stopped by its deletion has neither done its work nor failed at it.
   const ended = (phase: string) =>
@@ -114,7 +116,12 @@ async function sync(
   const active = own.filter(isActive);
   const counted = ended("Failed").filter((pod) => failureAction(job, pod) !== "Ignore");
   // Pods that were deleted since still count.
-  const succeeded = Math.max(ended("Succeeded").length, numberIn(status, "succeeded"));
+  const isIndexed = stringIn(spec, "completionMode") === "Indexed";
+  const completed = isIndexed ? completedIndexes(job, ended("Succeeded")) : [];
+  const succeeded = Math.max(
+    (isIndexed ? completed : ended("Succeeded")).length,
+    numberIn(status, "succeeded"),
+  );
   let failed = Math.max(counted.length, numberIn(status, "failed"));
   const parallelism = hasField(spec, "parallelism") ? numberIn(spec, "parallelism") : 1;
   const completions = hasField(spec, "completions") ? numberIn(spec, "completions") : undefined;
@@ -137,14 +144,14 @@ async function sync(
     waitMs = pauseMs(ended("Failed"));
     const left = completions === undefined ? (succeeded > 0 ? 0 : parallelism) : completions - succeeded;
     const missing = waitMs > 0 ? 0 : Math.min(parallelism, left) - active.length;
-    const indexes = freeIndexes(job, own, missing);
+    const indexes = freeIndexes(new Set([...completed, ...active.map(indexOf)]), missing);
     const template = objectIn(spec, "template");
     const made = await Promise.all(
-      Array.from({ length: Math.max(missing, 0) }, (_, at) =>
-        pods.create(podOf(job, template, indexed(job, indexes[at]))),
-      ),
+      indexes.map((index) => pods.create(isIndexed ? indexedPod(job, index) : podOf(job, template))),
     );
-    running = [...active, ...made];
+    const surplus = byDeletionOrder(active).slice(0, Math.max(active.length - parallelism, 0));
+    await Promise.all(surplus.map((pod) => pods.delete(pod)));
+    running = [...active.filter((pod) => !surplus.includes(pod)), ...made];
     if (waitMs === 0) waitMs = deadlineMs > 0 ? Date.parse(startTime) + deadlineMs - Date.now() : undefined;
   } else if (outcome !== COMPLETE) {
     await Promise.all(active.map((pod) => pods.delete(pod)));
@@ -157,6 +164,7 @@ async function sync(
   if (isUpToDate && condition === undefined && (isSuspended || hasField(status, "startTime"))) return waitMs;
   await jobs.patchStatus(job, {
     ...counts,
+    ...(isIndexed && { completedIndexes: formatIndexes(completed) }),
     // The deadline starts again when the Job is resumed.
     startTime: isSuspended && outcome === undefined ? null : startTime,
     ...(condition && { conditions: [{ ...condition, lastProbeTime: now, lastTransitionTime: now }] }),
@@ -187,29 +195,4 @@ function pauseMs(failed: readonly KubernetesObject[]): number {
   );
   const pause = Math.min(FIRST_PAUSE_MS * 2 ** (failed.length - 1), PAUSE_MS_MAX);
   return Math.max(Math.max(...ends.filter((ms) => !Number.isNaN(ms)), 0) + pause - Date.now(), 0);
-}
-
-function freeIndexes(job: KubernetesObject, own: readonly KubernetesObject[], count: number): number[] {
-  if (stringIn(job.spec, "completionMode") !== "Indexed") return [];
-  const taken = new Set(
-    own
-      .filter((pod) => isActive(pod) || stringIn(pod.status, "phase") === "Succeeded")
-      .map(({ metadata }) => Number(metadata.annotations?.[INDEX])),
-  );
-  const free: number[] = [];
-  for (let index = 0; free.length < count; index++) if (!taken.has(index)) free.push(index);
-  return free;
-}
-
-function indexed(
-  job: KubernetesObject,
-  index: number | undefined,
-): { [name: string]: string | { [name: string]: string } } {
-  if (index === undefined) return {};
-  const metadata = objectIn(objectIn(job.spec, "template"), "metadata");
-  return {
-    generateName: `${job.metadata.name}-${index}-`,
-    annotations: { ...stringMapIn(metadata, "annotations"), [INDEX]: String(index) },
-    labels: { ...stringMapIn(metadata, "labels"), [INDEX]: String(index) },
-  };
 }

@@ -20,7 +20,7 @@ export type ChangeListener = (object: KubernetesObject, before?: KubernetesObjec
 const MERGE_PATCH = "application/merge-patch+json";
 
 /** The uid of the object's controller; "" where it has none. */
-function controllerUid({ metadata }: KubernetesObject): string {
+export function controllerUid({ metadata }: KubernetesObject): string {
   return metadata.ownerReferences?.find((owner) => owner.controller)?.uid ?? "";
 }
 
@@ -35,6 +35,8 @@ interface CacheState {
   readonly objects: Map<string, KubernetesObject>;
   readonly byOwner: Map<string, Set<string>>;
   readonly listeners: ChangeListener[];
+  /** Resolves once the first list is in the cache. */
+  synced?: Promise<void>;
   reflector?: Reflector;
 }
 
@@ -43,8 +45,10 @@ export class ObjectCache {
   readonly #api: ApiClient;
   readonly #component: string;
   readonly #state: CacheState;
+  readonly #peers: readonly ObjectCache[];
 
-  private constructor(api: ApiClient, component: string, state: CacheState) {
+  private constructor(api: ApiClient, component: string, state: CacheState, peers: readonly ObjectCache[]) {
+    this.#peers = peers;
     this.#api = api;
     this.#component = component;
     this.#state = state;
@@ -52,21 +56,31 @@ export class ObjectCache {
 
   /** Watches until `stop`. */
   static watch(api: ApiClient, of: CachedResource, log: Log): ObjectCache {
-    const cache = new ObjectCache(api, "", { of, objects: new Map(), byOwner: new Map(), listeners: [] });
-    cache.#state.reflector = new Reflector(
-      { api, log, path: `${of.prefix}/${of.resource}` },
-      { seen: (object) => cache.#learn(object), gone: (uid) => cache.#forget(uid) },
-    );
+    const state: CacheState = { of, objects: new Map(), byOwner: new Map(), listeners: [] };
+    const cache = new ObjectCache(api, "", state, []);
+    state.synced = new Promise((listed) => {
+      state.reflector = new Reflector(
+        { api, log, path: `${of.prefix}/${of.resource}` },
+        { seen: (object) => cache.#learn(object), gone: (uid) => cache.#forget(uid), listed },
+      );
+    });
     return cache;
   }
 
-  /** The same objects and listeners, with the client and the name of another controller. */
-  writingAs(api: ApiClient, component: string): ObjectCache {
-    return new ObjectCache(api, component, this.#state);
+  /** The same objects and listeners for another controller; `peers` are all caches that it reads. */
+  writingAs(api: ApiClient, component: string, peers: readonly ObjectCache[]): ObjectCache {
+    return new ObjectCache(api, component, this.#state, peers);
   }
 
+  /**
+   * Reports all objects, then every change. Safety: it begins once all caches of the controller have synced;
+   * one that knew an owner but not yet its pods would create them again.
+   */
   onChange(listener: ChangeListener): void {
-    this.#state.listeners.push(listener);
+    void Promise.all(this.#peers.map((peer) => peer.#state.synced)).then(() => {
+      this.#state.listeners.push(listener);
+      for (const object of [...this.all()]) listener(object);
+    });
   }
 
   /** Must not be changed. */
@@ -127,6 +141,21 @@ export class ObjectCache {
     const { uid } = object.metadata;
     const metadata = { ...(change["metadata"] as object | undefined), uid };
     this.expect(await this.#api.call("PATCH", this.#path(object), { ...change, metadata }, MERGE_PATCH));
+  }
+
+  /** Adds or removes one owner reference, by a strategic merge patch. Does nothing if the object is gone. */
+  async patchOwner(object: KubernetesObject, reference: object): Promise<void> {
+    const body = { metadata: { uid: object.metadata.uid, ownerReferences: [reference] } };
+    try {
+      this.expect(await this.#api.call("PATCH", this.#path(object), body, STRATEGIC_PATCH));
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.code !== 404) throw error;
+    }
+  }
+
+  /** Reads the object from the API server, past the cache. */
+  getLive(object: KubernetesObject): Promise<KubernetesObject> {
+    return this.#api.call("GET", this.#path(object));
   }
 
   /** Lists of conditions are merged by type. A `resourceVersion` is a precondition. */

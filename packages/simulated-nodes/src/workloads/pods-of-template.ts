@@ -51,10 +51,14 @@ export function referenceTo({ apiVersion, kind, metadata }: KubernetesObject): J
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
 
+/** Whether the pod has succeeded or failed. */
+export function hasTerminated({ status }: KubernetesObject): boolean {
+  return ["Succeeded", "Failed"].includes(stringIn(status, "phase"));
+}
+
 /** Neither terminated nor being deleted. */
-export function isActive({ status, metadata }: KubernetesObject): boolean {
-  const phase = stringIn(status, "phase");
-  return metadata.deletionTimestamp === undefined && phase !== "Succeeded" && phase !== "Failed";
+export function isActive(pod: KubernetesObject): boolean {
+  return pod.metadata.deletionTimestamp === undefined && !hasTerminated(pod);
 }
 
 /** Whether the pod is ready. */

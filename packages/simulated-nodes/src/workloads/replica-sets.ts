@@ -28,6 +28,7 @@ export function replicaSetController(
     log,
     owners: sets,
     owned: [pods],
+    adopts: true,
     sync: (set) => sync(set, sets, pods),
   });
 }

@@ -1,5 +1,5 @@
 /** How many pods the old and the new ReplicaSets of a Deployment may have, step by step. Pure. */
-import { type JsonObject, type JsonValue, objectIn } from "@quorate/object";
+import { type JsonObject, type JsonValue, objectIn, stringIn } from "@quorate/object";
 
 /** The fields of a ReplicaSet that a rollout reads. */
 export interface RolloutSet {
@@ -20,11 +20,17 @@ export function share(value: JsonValue | undefined, of: number, roundsUp: boolea
   return roundsUp ? Math.ceil(part) : Math.floor(part);
 }
 
-/** Resolves maxSurge and maxUnavailable; they are never both 0. */
+/** Whether a Deployment's strategy is Recreate. */
+export function isRecreated(spec: unknown): boolean {
+  return stringIn(objectIn(spec, "strategy"), "type") === "Recreate";
+}
+
+/** Resolves maxSurge and maxUnavailable; only for Recreate are they both 0. */
 export function rolloutBounds(
   spec: unknown,
   replicas: number,
 ): { readonly surge: number; readonly missing: number } {
+  if (isRecreated(spec)) return { surge: 0, missing: 0 };
   const rolling: JsonObject = objectIn(objectIn(spec, "strategy"), "rollingUpdate");
   const surge = share(rolling["maxSurge"], replicas, true);
   const missing = Math.min(share(rolling["maxUnavailable"], replicas, false), replicas);

@@ -38,6 +38,7 @@ export function statefulSetController(caches: StatefulSetCaches, log: Log): Owne
     log,
     owners: caches.sets,
     owned: [caches.pods],
+    adopts: true,
     sync: (set) => sync(set, caches),
   });
 }

@@ -13,7 +13,7 @@ export interface Stage {
   list(resource: string): Promise<Any[]>;
   /** A strategic merge patch. */
   patch(path: string, change: object): Promise<void>;
-  delete(path: string): Promise<void>;
+  delete(path: string, options?: object): Promise<void>;
   /** Waits until `read` gives `outcome`. */
   expect(read: () => Promise<unknown>, outcome: unknown): Promise<void>;
 }
@@ -73,6 +73,22 @@ const history = (resource: string, more: object) => async (s: Stage) => {
   ]);
 };
 
+const adoption = (resource: string, more: object) => async (s: Stage) => {
+  const uids = async () => (await s.list("pods")).map((one) => one.metadata.uid);
+  const ready = async () => {
+    const { status } = await s.get(`${resource}/a`);
+    return status.readyReplicas ?? status.numberReady;
+  };
+  await s.create(resource, "a", workload(more));
+  await s.expect(ready, 2);
+  const before = await uids();
+  await s.delete(`${resource}/a`, { propagationPolicy: "Orphan" });
+  await s.expect(() => s.list(resource), []);
+  await s.create(resource, "a", workload(more));
+  await s.expect(ready, 2);
+  await s.expect(uids, before);
+};
+
 /** By title. */
 export const SCENARIOS: Readonly<Record<string, (s: Stage) => Promise<void>>> = {
   "a Deployment keeps its generation, records change causes, and scales while paused": async (s) => {
@@ -104,6 +120,71 @@ export const SCENARIOS: Readonly<Record<string, (s: Stage) => Promise<void>>> = 
   },
   "a StatefulSet is rolled back": history("statefulsets", { replicas: 2 }),
   "a DaemonSet is rolled back": history("daemonsets", {}),
+  "a Deployment adopts orphans": adoption("deployments", { replicas: 2 }),
+  "a StatefulSet adopts orphans": adoption("statefulsets", { replicas: 2 }),
+  "a DaemonSet adopts orphans": adoption("daemonsets", {}),
+  "a pod that loses its label is released and replaced": async (s) => {
+    await s.create("replicasets", "a", workload());
+    await s.expect(readyPods(s), 1);
+    const path = `pods/${(await s.list("pods"))[0].metadata.name}`;
+    await s.patch(path, { metadata: { labels: { app: "debug" } } });
+    await s.expect(readyPods(s), 2);
+    await s.expect(async () => (await s.get(path)).metadata.ownerReferences, undefined);
+  },
+  "a Deployment that has rolled out stays so when a pod fails": async (s) => {
+    const summary = async () => {
+      const found = await s.get("deployments/a");
+      const { readyReplicas } = found.status;
+      return [readyReplicas, condition(found, "Available").status, condition(found, "Progressing").reason];
+    };
+    await s.create("deployments", "a", workload({ replicas: 4, strategy: { type: "Recreate" } }));
+    await s.expect(summary, [4, "True", "NewReplicaSetAvailable"]);
+    const annotations = { "node.quorate/ready-after": "never" };
+    await s.patch(`pods/${(await s.list("pods"))[0].metadata.name}`, { metadata: { annotations } });
+    await s.expect(summary, [3, "False", "NewReplicaSetAvailable"]);
+  },
+  "Recreate waits for terminating pods": async (s) => {
+    const slow = template({}, { "node.quorate/stop-after": "25s" });
+    await s.create("deployments", "a", workload({ strategy: { type: "Recreate" }, template: slow }));
+    await s.expect(images(s), ["app:1"]);
+    const { name } = (await s.list("pods"))[0].metadata;
+    await s.patch("deployments/a", image("app:2"));
+    await s.expect(async () => {
+      const { status } = await s.get("deployments/a");
+      return [status.observedGeneration, status.replicas ?? 0, (await s.list("pods")).length];
+    }, [2, 0, 1]);
+    await s.delete(`pods/${name}`, { gracePeriodSeconds: 0 });
+    await s.expect(images(s), ["app:2"]);
+  },
+  "an Indexed Job tells pods their index, and remembers the completed ones": async (s) => {
+    const endless = template({ restartPolicy: "Never" }, { "node.quorate/run-for": "ever" });
+    const spec = { completionMode: "Indexed", completions: 4, parallelism: 4, template: endless };
+    const summary = async () => {
+      const { status } = await s.get("jobs/a");
+      return [status.active ?? 0, status.succeeded, status.completedIndexes];
+    };
+    await s.create("jobs", "a", { spec });
+    await s.expect(readyPods(s), 4);
+    const pods = await s.list("pods");
+    const { hostname, containers } = pods[1].spec;
+    await s.expect(async () => [hostname, containers[0].env?.[0].name], ["a-1", "JOB_COMPLETION_INDEX"]);
+    const finish = (index: number) =>
+      s.patch(`pods/${pods[index].metadata.name}`, { metadata: { annotations: QUICK } });
+    await finish(0);
+    await s.expect(summary, [3, 1, "0"]);
+    await s.delete(`pods/${pods[0].metadata.name}`);
+    await Promise.all([1, 2].map(finish));
+    await s.expect(summary, [1, 3, "0-2"]);
+    await s.patch("jobs/a", { spec: { parallelism: 0 } });
+    await s.expect(summary, [0, 3, "0-2"]);
+  },
+  "a Job that another controller manages is left alone": async (s) => {
+    const spec = { template: template({ restartPolicy: "Never" }, QUICK) };
+    await s.create("jobs", "a", { spec: { ...spec, managedBy: "example.com/other" } });
+    await s.create("jobs", "b", { spec });
+    await s.expect(async () => (await s.get("jobs/b")).status.succeeded, 1);
+    await s.expect(async () => (await s.get("jobs/a")).status, {});
+  },
   "pods below a StatefulSet's partition keep their revision": async (s) => {
     await s.create(
       "statefulsets",
