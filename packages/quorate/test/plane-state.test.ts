@@ -160,6 +160,45 @@ test("nodes stay ready and pods run on when old Leases and statuses come back", 
   t.true(await until(isRunning));
 });
 
+test("a fork keeps the pods of its origin, and a reset revives those that have ended", async (t) => {
+  const labels = { app: "web" };
+  // The list of large pods arrives after that of their ReplicaSet.
+  const template = { metadata: { labels, annotations: { large: "x".repeat(50_000) } }, spec: { containers } };
+  const spec = { replicas: 8, selector: { matchLabels: labels }, template };
+  const set = { apiVersion: "apps/v1", kind: "ReplicaSet", metadata: { name: "web" }, spec };
+  const podOf = (name: string, annotations: object) => ({
+    ...{ ...POD, metadata: { name, annotations } },
+    spec: { containers, restartPolicy: "Never" },
+  });
+  const ended = podOf("ended", { "node.quorate/run-for": "ever" });
+  const deleted = podOf("deleted", { "node.quorate/run-for": "ever", "node.quorate/stop-after": "20s" });
+  await using origin = await startControlPlane({ nodes: 1, objects: [set, ended, deleted] });
+  const running = async ({ client }: ControlPlane) =>
+    (await client.list("v1", "Pod", { fieldSelector: "status.phase=Running" })).length;
+  await origin.until(async () => (await running(origin)) === 10);
+  await origin.until(async () => (await origin.client.get(set)).status.readyReplicas === 8);
+  await using fork = await origin.fork();
+  const { client, until } = fork;
+  const finish = async (pod: PlainObject, code: string, phase: string) => {
+    const annotations = { "node.quorate/run-for": "1ms", "node.quorate/exit-code": code };
+    await client.patch(pod, { metadata: { annotations } });
+    await until(async () => (await client.get(pod)).status.phase === phase);
+  };
+  await finish(ended, "1", "Failed");
+  await fork.settled();
+  const versions = await Promise.all(
+    [origin, fork].map(async (plane) => (await plane.client.get(set)).metadata.resourceVersion),
+  );
+  t.is(versions[1], versions[0]);
+  await client.delete(deleted);
+  await fork.reset();
+  t.is(await running(fork), 10);
+  await finish(ended, "0", "Succeeded");
+  await finish(deleted, "0", "Succeeded");
+  await fork.settled();
+  t.truthy(await client.find(deleted));
+});
+
 const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };
 
 test("a fork has the objects, past and users of its origin, and goes its own way", async (t) => {

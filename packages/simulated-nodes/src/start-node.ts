@@ -103,6 +103,8 @@ class NodePods {
   readonly #context: PodContext;
   readonly #addresses: PodAddresses;
   readonly #runners = new Map<string, PodRunner>();
+  /** Runners that are being dropped, and the pod to run afterwards: both would use the same folder. */
+  readonly #dropping = new Map<string, { readonly done: Promise<void>; next?: KubernetesObject }>();
 
   constructor(context: PodContext) {
     this.#context = context;
@@ -119,6 +121,12 @@ class NodePods {
 
   seen(pod: KubernetesObject): void {
     const uid = pod.metadata.uid!;
+    if (this.#runners.get(uid)?.isUndone(pod)) this.gone(uid);
+    const dropping = this.#dropping.get(uid);
+    if (dropping !== undefined) {
+      dropping.next = pod;
+      return;
+    }
     const known = this.#runners.get(uid);
     if (known !== undefined) {
       known.update(pod);
@@ -129,16 +137,26 @@ class NodePods {
   }
 
   gone(uid: string): void {
+    delete this.#dropping.get(uid)?.next;
     const runner = this.#runners.get(uid);
     if (runner === undefined) return;
     this.#runners.delete(uid);
     this.#addresses.free(runner.podIp);
     closePorts(runner);
-    void runner.drop();
+    const done = runner.drop().finally(() => {
+      const { next } = this.#dropping.get(uid)!;
+      this.#dropping.delete(uid);
+      if (next !== undefined) this.seen(next);
+    });
+    this.#dropping.set(uid, { done });
   }
 
   async leave(): Promise<void> {
-    await Promise.all([...this.#runners.values()].map((runner) => runner.leave()));
+    for (const dropping of this.#dropping.values()) delete dropping.next;
+    await Promise.all([
+      ...[...this.#dropping.values()].map(({ done }) => done),
+      ...[...this.#runners.values()].map((runner) => runner.leave()),
+    ]);
     for (const runner of this.#runners.values()) closePorts(runner);
   }
 }

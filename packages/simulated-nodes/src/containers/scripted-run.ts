@@ -28,13 +28,16 @@ export class ScriptedRun implements ContainerRun {
   readonly #options: ScriptedRunOptions;
   #end: (code: number) => void = () => {};
   #timer: NodeJS.Timeout | undefined;
-  #isStopping = false;
+  #hasEnded = false;
+  /** When it exits, once it has been told to stop. */
+  #stopsAtMs: number | undefined;
 
   constructor(options: ScriptedRunOptions) {
     this.#options = options;
     this.ended = new Promise<number>((resolve) => {
       this.#end = resolve;
     }).then(async (code) => {
+      this.#hasEnded = true;
       clearTimeout(this.#timer);
       await options.log.end();
       return code;
@@ -43,9 +46,11 @@ export class ScriptedRun implements ContainerRun {
   }
 
   stop(graceMs: number): void {
-    if (this.#isStopping) return;
-    this.#isStopping = true;
     const { stopAfterMs } = this.#options.script();
+    const stopsAtMs = performance.now() + Math.min(stopAfterMs, graceMs);
+    // A shorter grace period overrides the one before.
+    if (this.#stopsAtMs !== undefined && this.#stopsAtMs <= stopsAtMs) return;
+    this.#stopsAtMs = stopsAtMs;
     // A container that exceeds its grace period is killed.
     const code = stopAfterMs > graceMs ? 137 : 0;
     this.#endAfter(Math.min(stopAfterMs, graceMs), code);
@@ -53,7 +58,7 @@ export class ScriptedRun implements ContainerRun {
 
   changed(): void {
     const { script, startedMs } = this.#options;
-    if (this.#isStopping) return;
+    if (this.#stopsAtMs !== undefined) return;
     const { runForMs, exitCode } = script();
     clearTimeout(this.#timer);
     if (runForMs !== undefined) this.#endAfter(Math.max(startedMs + runForMs - Date.now(), 0), exitCode);
@@ -89,6 +94,7 @@ export class ScriptedRun implements ContainerRun {
   }
 
   #endAfter(ms: number, code: number): void {
+    if (this.#hasEnded) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#end(code), ms);
   }

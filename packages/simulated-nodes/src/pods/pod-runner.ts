@@ -117,7 +117,6 @@ export class PodRunner {
   /** Handles a watch event for the pod. */
   update(pod: KubernetesObject): void {
     this.#pod = pod;
-    this.#status.observe(pod);
     for (const name of this.#learn("ephemeral")) void this.#keepRunning(this.containers.get(name)!);
     this.#checkAnnotations();
     if (pod.metadata.deletionTimestamp !== undefined) void this.#end();
@@ -126,12 +125,18 @@ export class PodRunner {
     void this.#status.write();
   }
 
-  /** The pod was deleted: removes all its local state. */
+  /** Whether a reset or a restore has put the pod back to an earlier state, which needs a new runner. */
+  isUndone(pod: KubernetesObject): boolean {
+    const isRevived = this.#ending !== undefined && pod.metadata.deletionTimestamp === undefined;
+    return isRevived || this.#status.isUndone(pod);
+  }
+
+  /** Removes all local state of the pod. It writes no more, since a reset may bring the pod back. */
   async drop(): Promise<void> {
-    this.#graceMs = 0;
-    this.#stopAll();
-    await this.#ran;
-    await rm(this.#folder, { recursive: true, force: true });
+    await this.leave();
+    await rm(this.#folder, { recursive: true, force: true }).catch((error: unknown) => {
+      this.#context.log("warn", "failed to remove a pod's files", { pod: this.#path, why: messageOf(error) });
+    });
   }
 
   /** This node stops: its processes end, the pod stays as it is. */
@@ -232,12 +237,16 @@ export class PodRunner {
     const { record } = container;
     const isLasting = record.kind === "init" && !untilDone;
     const policy = isLasting ? "Always" : stringIn(this.#pod.spec, "restartPolicy") || "Always";
+    const isLast = (code: number) =>
+      record.kind === "ephemeral" ||
+      policy === "Never" ||
+      ((untilDone || policy === "OnFailure") && code === 0);
+    // It ended before this runner began, as in a fork.
+    if (record.state.is === "terminated" && isLast(record.state.exitCode)) return;
     for (let failures = 0; !this.#isStopping; ) {
       const startedMs = Date.now();
       const code = await this.#once(container);
-      if (this.#isStopping || code === undefined || record.kind === "ephemeral") return;
-      const isDone = (untilDone || policy === "OnFailure") && code === 0;
-      if (isDone || policy === "Never") return;
+      if (this.#isStopping || code === undefined || isLast(code)) return;
       if (Date.now() - startedMs > FORGIVEN_MS) failures = 0;
       if (failures > 0) await this.#backOff(record, failures);
       failures++;

@@ -2,9 +2,17 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
 import { type ApiClient, ApiError, STRATEGIC_PATCH } from "@quorate/client";
-import { type JsonObject, jsonEqual, type KubernetesObject, stringIn } from "@quorate/object";
+import {
+  type JsonObject,
+  jsonEqual,
+  type KubernetesObject,
+  objectIn,
+  objectsIn,
+  stringIn,
+} from "@quorate/object";
 
 const PAUSE_MS = 1_000;
+const LISTS = ["initContainerStatuses", "containerStatuses"];
 
 /** Whose status it is, and how it is made. */
 export interface StatusWriterOptions {
@@ -21,7 +29,8 @@ export interface StatusWriterOptions {
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
   #written: JsonObject | undefined;
-  #writtenRevision = 0;
+  /** The pod as the last write stored it; absent while the outcome of a write is unknown. */
+  #stored: KubernetesObject | undefined;
   #isDue = false;
   #turn: Promise<void> | undefined;
   #isStopped = false;
@@ -42,16 +51,17 @@ export class StatusWriter {
     return this.#turn;
   }
 
-  /** A reset or a restore can put a started pod back to Pending; the next write then repeats its status. */
-  observe({ metadata, status }: KubernetesObject): void {
-    const isNewer = Number(metadata.resourceVersion) > this.#writtenRevision;
-    if (
-      isNewer &&
-      stringIn(status, "phase") === "Pending" &&
-      stringIn(this.#written, "phase") !== "Pending"
-    ) {
-      this.#written = undefined;
-    }
+  /**
+   * Whether a reset or a restore has put earlier container statuses back: they are newer than the last write
+   * and differ from it, yet no other client has written them.
+   */
+  isUndone({ metadata, status }: KubernetesObject): boolean {
+    return (
+      this.#stored !== undefined &&
+      Number(metadata.resourceVersion) > Number(this.#stored.metadata.resourceVersion) &&
+      !jsonEqual(progressOf(status), progressOf(this.#stored.status)) &&
+      !objectsIn(metadata, "managedFields").some(isForeignStatus)
+    );
   }
 
   /** Stops writing. */
@@ -66,9 +76,9 @@ export class StatusWriter {
       const body = { metadata: { uid }, status: status(this.#written) };
       if (jsonEqual(body.status, this.#written)) continue;
       try {
-        const { metadata } = await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
+        this.#stored = undefined;
+        this.#stored = await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
         this.#written = body.status;
-        this.#writtenRevision = Number(metadata.resourceVersion);
       } catch (error) {
         // The pod was deleted, or replaced by one with the same name.
         if (error instanceof ApiError && (error.code === 404 || error.code === 409)) return;
@@ -78,4 +88,21 @@ export class StatusWriter {
       }
     }
   }
+}
+
+/** How far each container has come. */
+function progressOf(status: unknown) {
+  return LISTS.flatMap((list) =>
+    objectsIn(status, list).map((one) => [
+      Object.keys(objectIn(one, "state")),
+      one["ready"],
+      one["restartCount"],
+    ]),
+  );
+}
+
+/** Whether an entry of `managedFields` says that a test has written container statuses by hand. */
+function isForeignStatus(entry: JsonObject): boolean {
+  const fields = objectIn(objectIn(entry, "fieldsV1"), "f:status");
+  return stringIn(entry, "manager") !== "kubelet" && LISTS.some((list) => `f:${list}` in fields);
 }
