@@ -117,8 +117,8 @@ function readResponse(given: JsonObject): Response {
     isAllowed: fieldIn(given, "allowed", at("allowed"), isFlag, "bool") ?? false,
     patch: isBytes(given.patch) ? Buffer.from(given.patch).toString("utf8") : fromBase64(text("patch")),
     patchType: text("patchType"),
-    warnings,
-    auditAnnotations: annotations,
+    warnings: warnings.map((warning) => warning ?? ""),
+    auditAnnotations: Object.fromEntries(Object.entries(annotations).map(([key, one]) => [key, one ?? ""])),
   };
 }
 
@@ -181,15 +181,19 @@ const isFlag = (value: unknown): value is boolean => typeof value === "boolean";
 /** Compat: Go reads bytes from base64 or from a list of numbers, which is what kube-rs sends. */
 const isBytes = (value: unknown): value is number[] =>
   Array.isArray(value) && value.every((item) => isInteger(item) && item >= 0 && item <= 0xff);
-const isTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
-const isTextMap = (value: unknown): value is Record<string, string> =>
-  isObject(value) && Object.values(value).every(isText);
+/** Compat: Go reads a null in a list or map of strings as "". */
+const isTextOrNull = (value: unknown) => value === null || isText(value);
+const isTexts = (value: unknown): value is (string | null)[] =>
+  Array.isArray(value) && value.every(isTextOrNull);
+const isTextMap = (value: unknown): value is Record<string, string | null> =>
+  isObject(value) && Object.values(value).every(isTextOrNull);
 
-const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+/** A repeated group of four characters would overflow the stack on a large patch. */
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 
 function fromBase64(text: string): string {
   const plain = text.replace(/[\r\n]/g, "");
-  if (BASE64.test(plain)) return Buffer.from(plain, "base64").toString("utf8");
+  if (plain.length % 4 === 0 && BASE64.test(plain)) return Buffer.from(plain, "base64").toString("utf8");
   const at = Math.max(0, plain.search(/[^A-Za-z0-9+/]/));
   throw new ReviewError("call", `illegal base64 data at input byte ${at}`);
 }
