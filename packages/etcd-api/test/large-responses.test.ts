@@ -86,3 +86,34 @@ test("a watch gets a large revision as one message, or as fragments where it all
       JSON.stringify(whole.events.map(({ kv }) => String(kv!.key))),
   );
 });
+
+test("a range that has nothing to send yet ends when its client has gone", async (t) => {
+  const { client, backend } = await openSurface(t);
+  const request = { key: b("k"), range_end: b("l"), count_only: true };
+  let [isReading, isOver] = [false, false];
+  t.teardown(() => {
+    isOver = true;
+  });
+  const until = async (holds: () => boolean) => {
+    while (!holds()) await new Promise(setImmediate);
+  };
+  backend.store().reads.range = function* () {
+    try {
+      for (isReading = true; !isOver; ) yield;
+      throw new Error("the test is over");
+    } finally {
+      isReading = false;
+    }
+  };
+  const giveUp = new AbortController();
+  const range = client.call("KV/Range", request, { signal: giveUp.signal });
+  await until(() => isReading);
+  giveUp.abort();
+  await t.throwsAsync(range, { message: /CANCELLED/ });
+  await until(() => !isReading);
+  const stream = client.open("KV/RangeStream");
+  stream.send(request);
+  await until(() => isReading);
+  stream.cancel();
+  await until(() => !isReading);
+});

@@ -9,13 +9,13 @@ import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
 import { inTurns } from "../rpc/in-turns.ts";
 import {
-  checkNotCancelled,
   type MessageStream,
   onlyRequest,
   type RpcCall,
   type ServiceHandlers,
   streaming,
   unary,
+  untilCancelled,
 } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
 import { encodeKvResponse } from "./kv-encoding.ts";
@@ -70,7 +70,7 @@ export class KvService {
   /** Safety: the permission is that of the revision that is read. */
   *#readInSteps(request: RangeRequest, call: RpcCall) {
     this.#access.checkRead(call, request.key, request.rangeEnd);
-    return yield* encodeRangeInSteps(this.#backend.store(), request, () => checkNotCancelled(call));
+    return yield* untilCancelled(encodeRangeInSteps(this.#backend.store(), request), call);
   }
 
   *#timed<Response>(steps: Steps<Response>): Steps<Response> {
@@ -94,7 +94,7 @@ export class KvService {
     const checkPermitted = this.#access.authorizeStream(call, request.key, request.rangeEnd);
     const pieces = new RangeStream(request);
     while (!pieces.isDone && !call.signal.aborted) {
-      const piece = await inTurns(this.#timed(pieces.next(this.#backend.store())));
+      const piece = await inTurns(this.#timed(untilCancelled(pieces.next(this.#backend.store()), call)));
       checkPermitted();
       if (!stream.send(piece)) await stream.drained();
     }

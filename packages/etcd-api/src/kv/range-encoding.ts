@@ -12,13 +12,9 @@ export function encodeRange(store: Store, request: RangeRequest): Buffer | Messa
   return finishRange(message, store.range(request, keysInto(message, RANGE.kvs)));
 }
 
-/** As `encodeRange`, in steps; `grown` as for a `MessageBuilder`. */
-export function* encodeRangeInSteps(
-  store: Store,
-  request: RangeRequest,
-  grown?: () => void,
-): Steps<Buffer | MessageParts> {
-  const message = beginRange(store, grown);
+/** As `encodeRange`, in steps. */
+export function* encodeRangeInSteps(store: Store, request: RangeRequest): Steps<Buffer | MessageParts> {
+  const message = beginRange(store);
   return finishRange(message, yield* store.reads.range(request, keysInto(message, RANGE.kvs)));
 }
 
@@ -30,8 +26,8 @@ export function keysInto(message: MessageBuilder, tag: number) {
   };
 }
 
-function beginRange(store: Store, grown?: () => void): MessageBuilder {
-  const message = new MessageBuilder(grown);
+function beginRange(store: Store): MessageBuilder {
+  const message = new MessageBuilder();
   writeHeader(message.item(), store.header());
   return message;
 }

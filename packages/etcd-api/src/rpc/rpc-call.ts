@@ -2,6 +2,7 @@
  * A call, independent of its transport: gRPC and the JSON gateway run the same handlers. A handler may reject
  * with anything; `rpcErrorOf` maps it to the client's error.
  */
+import type { Steps } from "@quorate/base";
 import type { MessageParts } from "./message-parts.ts";
 import { rpcError } from "./rpc-error.ts";
 
@@ -22,6 +23,16 @@ export interface RpcCall {
 /** Throws CANCELLED if the client has gone: for long work. */
 export function checkNotCancelled(call: RpcCall): void {
   if (call.signal.aborted) throw rpcError("CANCELLED");
+}
+
+/** The same steps, which end with CANCELLED once the client has gone. */
+export function* untilCancelled<Result>(steps: Steps<Result>, call: RpcCall): Steps<Result> {
+  let step = steps.next();
+  while (!step.done) {
+    yield;
+    step = call.signal.aborted ? steps.throw(rpcError("CANCELLED")) : steps.next();
+  }
+  return step.value;
 }
 
 /** What a client sends on a stream, one by one or as it has come. */
