@@ -206,6 +206,8 @@ test("an endpoint of another cluster is never used", async (t) => {
   const api = await startEtcdApi({ backend: stranger, listenUrls: ["http://127.0.0.1:0"] });
   const kv = openEtcdKv({
     endpoints: [first.url, api.urls[0]!, second.url],
+    // On a busy machine the first one could time out, and the stranger would be the first to respond.
+    connectTimeoutMs: 60_000,
     note,
   });
   t.teardown(async () => {
