@@ -27,5 +27,6 @@ test("unknown rows and flags without effect are rejected", (t) => {
   t.throws(() => parseScaleOptions(["--only", "bind,nope"]), { message: /--only takes .* not "nope"/ });
   t.throws(() => parseScaleOptions(["--only", "bind", "--profile", "get"]), { message: /takes bind, not/ });
   t.throws(() => parseScaleOptions(["storm", "--only", "bind"]), { message: /no effect on storm/ });
+  t.throws(() => parseScaleOptions(["envelope", "--lists", "get"]), { message: /--lists takes list, / });
   t.like(parseScaleOptions(["envelope", "--pods", "7"]), { nodes: 5000, pods: 7 });
 });

@@ -24,7 +24,16 @@ const share =
 /** No list is repeated within a round, so none can be served from a cache of responses. */
 const eachNode: Row["count"] = ({ nodes }) => Math.min(LISTS_MAX, nodes);
 const eachApp: Row["count"] = ({ pods }) => Math.min(LISTS_MAX, Math.ceil(pods / PODS_PER_APP));
-const fullList = { count: () => 1, isList: true } as const;
+
+/** The ways to list all pods. */
+export const FULL_LIST_ROWS: readonly Row[] = [
+  { name: "list", title: "full list, protobuf", target: 8 },
+  { name: "list-gzip", title: "full list, gzip", target: 5 },
+  { name: "watch-list", title: "full list, watch list", target: 8 },
+  { name: "metadata", title: "full list, metadata only", target: 5 },
+  { name: "table", title: "full list, Table", target: 5 },
+  { name: "list-json", title: "full list, JSON" },
+].map((row) => ({ ...row, count: () => 1, isList: true }));
 
 /** The rows that bring the pods into being. */
 export const POD_START_ROWS: readonly Row[] = [
@@ -42,10 +51,6 @@ export const ROWS: readonly Row[] = [
   { name: "get", title: "pod get", target: 10, count: share(1) },
   { name: "list-node", title: "list of one node's pods", target: 10, count: eachNode, isList: true },
   { name: "list-label", title: "list by label", target: 10, count: eachApp, isList: true },
-  { name: "list", title: "full list, protobuf", target: 8, ...fullList },
-  { name: "list-gzip", title: "full list, gzip", target: 5, ...fullList },
-  { name: "watch-list", title: "full list, watch list", target: 8, ...fullList },
-  { name: "metadata", title: "full list, metadata only", target: 5, ...fullList },
-  { name: "table", title: "full list, Table", target: 5, ...fullList },
+  ...FULL_LIST_ROWS,
   { name: "delete", title: "pod delete", target: 5, count: eachPod },
 ];

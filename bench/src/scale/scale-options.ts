@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { positive } from "../positive.ts";
-import { ROWS } from "./row-table.ts";
+import { FULL_LIST_ROWS, ROWS } from "./row-table.ts";
 
 /** The text of --help. */
 export const HELP = `npm run scale -- [rows|envelope|storm|churn] [options]
@@ -32,6 +32,7 @@ envelope, storm, churn:
   --rate N            pod changes a second (default 100)
   --seconds N         steady load (envelope 120, storm 45), or one interval of churn (60)
   --list-seconds N    time between full lists (default 30; not in storm)
+  --lists ROWS        the full lists, which take turns (default list-gzip,list; not in storm)
   --data DIR          keep the filled data directory there, and reuse it when it exists
   --minutes N         of churn (default 60)
 `;
@@ -48,17 +49,22 @@ const COMMANDS = {
     nodes: 5_000,
     pods: 150_000,
     seconds: 120,
-    flags: [...STEADY_FLAGS, "list-seconds", "profile"],
+    flags: [...STEADY_FLAGS, "list-seconds", "lists", "profile"],
   },
   storm: { nodes: 1_000, pods: 30_000, seconds: 45, flags: STEADY_FLAGS },
-  churn: { nodes: 1_000, pods: 30_000, seconds: 60, flags: [...STEADY_FLAGS, "list-seconds", "minutes"] },
+  churn: {
+    nodes: 1_000,
+    pods: 30_000,
+    seconds: 60,
+    flags: [...STEADY_FLAGS, "list-seconds", "lists", "minutes"],
+  },
 };
 
 const TEXT = { type: "string" } as const;
 const FLAGS = {
   ...{ nodes: TEXT, pods: TEXT, clients: TEXT, json: TEXT, client: TEXT, profile: TEXT, "profile-dir": TEXT },
   ...{ only: TEXT, operations: TEXT, rounds: TEXT },
-  ...{ rate: TEXT, seconds: TEXT, "list-seconds": TEXT, data: TEXT, minutes: TEXT },
+  ...{ rate: TEXT, seconds: TEXT, "list-seconds": TEXT, lists: TEXT, data: TEXT, minutes: TEXT },
   "member-arg": { type: "string", multiple: true },
   "without-peer": { type: "boolean" },
   help: { type: "boolean", short: "h" },
@@ -93,6 +99,10 @@ export function parseScaleOptions(args: string[]) {
   const allRows = ROWS.map(({ name }) => name);
   const only = values.only?.split(",") ?? allRows;
   checkNames("only", only, allRows);
+  // client-go asks for gzip, unless it is told not to.
+  const lists = (values.lists ?? "list-gzip,list").split(",");
+  const fullLists = FULL_LIST_ROWS.map(({ name }) => name);
+  checkNames("lists", lists, fullLists);
   const { profile } = values;
   if (profile !== undefined)
     checkNames("profile", [profile], command === "rows" ? only : ["steady", "reconnect"]);
@@ -115,6 +125,7 @@ export function parseScaleOptions(args: string[]) {
     rate: number("rate", 100),
     seconds: number("seconds", defaults.seconds),
     listSeconds: number("list-seconds", 30),
+    lists,
     data: values.data,
     minutes: number("minutes", 60),
   };

@@ -22,6 +22,7 @@ interface Order {
   readonly seconds?: number;
   readonly rate?: number;
   readonly listSeconds?: number;
+  readonly lists?: readonly string[];
 }
 
 interface OrderResult {
@@ -151,8 +152,8 @@ export class ScaleRun {
     listSeconds = this.options.listSeconds,
     seconds = this.options.seconds,
   ): Promise<SteadyResult> {
-    const { rate } = this.options;
-    return client.run({ work: "steady", seconds, rate, listSeconds }) as Promise<SteadyResult>;
+    const { rate, lists } = this.options;
+    return client.run({ work: "steady", seconds, rate, listSeconds, lists }) as Promise<SteadyResult>;
   }
 
   /** Runs `work`, under the profiler if --profile names it. */

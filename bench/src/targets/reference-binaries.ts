@@ -3,7 +3,7 @@
  * ours under bench/reference and kept under node_modules/.cache.
  */
 import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -65,13 +65,25 @@ async function checkGo(): Promise<void> {
     throw new Error(`the build needs a newer Go than ${stdout.trim().slice(2)}: ${fix}`);
 }
 
+function sourcesOf(program: Program): string {
+  return join(ROOT, "bench/reference", FOLDERS[program] ?? program);
+}
+
+/** Whether the program is missing, or older than one of its sources. */
+function isDue(program: Program): boolean {
+  const builtMs = statSync(join(CACHE, program), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const folder = sourcesOf(program);
+  const sources = readdirSync(folder).filter((name) => /\.(go|mod)$/.test(name));
+  return sources.some((name) => statSync(join(folder, name)).mtimeMs > builtMs);
+}
+
 async function build(program: Program): Promise<string> {
   const output = join(CACHE, program);
   // Built beside it and renamed: an interrupted build must not pass for a whole one.
   const partial = `${output}.${process.pid}`;
   const cover = program === "apiserver-cover" ? COVER_FLAGS : [];
   await run("go", ["build", ...cover, "-ldflags", LINKER_FLAGS[program], "-o", partial, "."], {
-    cwd: join(ROOT, "bench/reference", FOLDERS[program] ?? program),
+    cwd: sourcesOf(program),
     env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "-buildvcs=false -mod=readonly" },
     maxBuffer: 64 << 20,
   }).catch((error: Error & { stderr?: string }) => {
@@ -82,7 +94,7 @@ async function build(program: Program): Promise<string> {
 }
 
 /**
- * Builds what is not built yet (minutes at the first time, so `note` is told); throws one clear line without
+ * Builds what is missing or outdated (minutes at the first time, so `note` is told); throws one clear line without
  * Go. All programs lie in one folder.
  */
 export async function buildReferences<Wanted extends Program = keyof ReferenceBinaries>(
@@ -94,7 +106,7 @@ export async function buildReferences<Wanted extends Program = keyof ReferenceBi
   let checked = false;
   for (const program of programs) {
     const output = join(CACHE, program);
-    if (!existsSync(output)) {
+    if (isDue(program)) {
       if (!checked) await checkGo();
       checked = true;
       note(`building ${program} from its Go modules; this takes minutes at the first time`);

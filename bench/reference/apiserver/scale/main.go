@@ -32,6 +32,8 @@ type order struct {
 	Count int
 	// Of the work "steady".
 	Seconds, Rate, ListSeconds int
+	// The full lists of a steady load, which take turns.
+	Lists []string
 }
 
 type result struct {

@@ -11,6 +11,7 @@ import (
 
 const (
 	asMetadata = protobuf + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+	asJSON     = "application/json"
 	asTable    = "application/json;as=Table;g=meta.k8s.io;v=v1"
 	// A prime: successive turns touch pods that lie far apart.
 	podStride = 7919
@@ -130,6 +131,21 @@ func (c *client) watchList(path string, each func(name []byte)) (items int) {
 	return items
 }
 
+// The ways to list all pods; each returns their number.
+var fullLists = map[string]func(*client) int{
+	"list":       fullList(request{}),
+	"list-gzip":  fullList(request{gzip: true}),
+	"list-json":  fullList(request{accept: asJSON}),
+	"metadata":   fullList(request{accept: asMetadata}),
+	"table":      fullList(request{accept: asTable}),
+	"watch-list": func(c *client) int { return c.watchList(allPods, func([]byte) {}) },
+}
+
+func fullList(r request) func(*client) int {
+	r.path = allPods
+	return func(c *client) int { return c.list(r) }
+}
+
 // What a work does for the number of an operation, and how many run at a time.
 func (c *cluster) operation(work string) (func(int), int) {
 	expectItems := func(got, wanted int) {
@@ -137,18 +153,8 @@ func (c *cluster) operation(work string) (func(int), int) {
 			fail("%s: %d pods instead of %d", work, got, wanted)
 		}
 	}
-	fullList := func(r request) func(int) {
-		r.path = allPods
-		return func(int) { expectItems(c.controller.list(r), c.Pods+c.Nodes) }
-	}
-	if do, known := map[string]func(int){
-		"list":       fullList(request{}),
-		"list-gzip":  fullList(request{gzip: true}),
-		"metadata":   fullList(request{accept: asMetadata}),
-		"table":      fullList(request{accept: asTable}),
-		"watch-list": func(int) { expectItems(c.controller.watchList(allPods, func([]byte) {}), c.Pods+c.Nodes) },
-	}[work]; known {
-		return do, 1
+	if list, known := fullLists[work]; known {
+		return func(int) { expectItems(list(c.controller), c.Pods+c.Nodes) }, 1
 	}
 	do, known := map[string]func(int){
 		"fill":        c.fillPod,

@@ -66,8 +66,7 @@ func (c *cluster) steady(o order) *timings {
 	every(changesPerReplacement*time.Second/time.Duration(o.Rate), func(int) { c.replacePod(t) })
 	if o.ListSeconds > 0 {
 		every(time.Duration(o.ListSeconds)*time.Second, func(i int) {
-			// client-go asks for gzip, unless it is told not to.
-			t.measure(&t.Lists, func() { c.controller.list(request{path: allPods, gzip: i%2 == 0}) })
+			t.measure(&t.Lists, func() { fullLists[o.Lists[i%len(o.Lists)]](c.controller) })
 		})
 	}
 	for ; time.Now().Before(end); time.Sleep(probePause) {

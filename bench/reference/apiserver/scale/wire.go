@@ -62,7 +62,7 @@ func (body countedBody) Read(into []byte) (int, error) {
 
 var readers = sync.Pool{New: func() any { return bufio.NewReaderSize(nil, 64<<10) }}
 
-// The items of a protobuf list or the rows of a Table, without holding the response in memory.
+// The pods of a list or of a Table, without holding the response in memory.
 func countItems(response *http.Response) (count int, err error) {
 	var body io.Reader = countedBody{response.Body}
 	if response.Header.Get("Content-Encoding") == "gzip" {
@@ -74,7 +74,7 @@ func countItems(response *http.Response) (count int, err error) {
 	defer readers.Put(reader)
 	reader.Reset(body)
 	if !strings.HasPrefix(response.Header.Get("Content-Type"), protobuf) {
-		return countText(reader, []byte(`"cells":`))
+		return countText(reader, []byte(`"creationTimestamp":"`))
 	}
 	if _, err = reader.Discard(len(magic)); err != nil {
 		return 0, err
