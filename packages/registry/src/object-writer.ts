@@ -6,9 +6,10 @@
  * applied: the object may have been deleted or re-created since, or another client wrote the same bytes.
  */
 import { type Clock, hasCode } from "@quorate/base";
-import type { CommitTimes, Compare, KeyValue, Kv, RequestOp, TxnRequest, TxnResponse } from "@quorate/mvcc";
+import type { CommitTimes, KeyValue, Kv, RequestOp, TxnRequest, TxnResponse } from "@quorate/mvcc";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
+import { type CompanionWrite, guardedTxn } from "./guarded-txn.ts";
 import { statusBeforeWrite, statusOfKvError } from "./kv-status.ts";
 import type { LeasePool } from "./lease-pool.ts";
 
@@ -25,19 +26,6 @@ export type WriteOutcome =
 export type RemoveOutcome =
   | { readonly removed: true; readonly revision: number; readonly took?: CommitTimes | undefined }
   | { readonly removed: false; readonly current: CachedObject | undefined };
-
-/**
- * A key that is written together with the object, in the same txn: an allocation such as a cluster IP or node
- * port. A value is written only where the key still has `revision`; without one the key is deleted.
- */
-export interface CompanionWrite {
-  readonly key: string;
-  readonly value: Buffer | undefined;
-  /** Default 0: the key is absent. */
-  readonly revision?: number;
-  /** For a key that many objects share (one in a txn at most): the same change to its newest revision. */
-  readonly rebase?: () => Promise<CompanionWrite>;
-}
 
 /** Receives the latency of each txn with the store, failed ones too. */
 export type WriteObserver = (operation: "create" | "update" | "delete", seconds: number) => void;
@@ -175,11 +163,11 @@ export class ObjectWriter {
   ): Promise<TxnResponse> {
     const operation = write.op !== "put" ? "delete" : revision === 0 ? "create" : "update";
     const rebase = all.find((companion) => companion.rebase)?.rebase;
-    if (!rebase) return this.#send(guarded(key, revision, write, all), operation);
+    if (!rebase) return this.#send(guardedTxn(key, revision, write, all), operation);
     const own = all.filter((companion) => !companion.rebase);
     const turn = this.#sharedTurn.then(async () => {
       for (let shared = await rebase(); ; ) {
-        const response = await this.#send(guarded(key, revision, write, [...own, shared]), operation);
+        const response = await this.#send(guardedTxn(key, revision, write, [...own, shared]), operation);
         if (response.succeeded || (rangedKv(response)?.modRevision ?? 0) !== revision) return response;
         const newer = await rebase();
         if (newer.revision === shared.revision) return response;
@@ -216,28 +204,6 @@ export class ObjectWriter {
   #bytesOf(key: string): Buffer {
     return Buffer.from(this.#cache.prefix + key);
   }
-}
-
-/**
- * The txn that does `write` where the key still has `revision` (0: is absent), and otherwise returns the
- * current value.
- */
-function guarded(
-  key: Buffer,
-  revision: number,
-  write: RequestOp,
-  companions: readonly CompanionWrite[],
-): TxnRequest {
-  const compare: Compare[] = [{ target: "mod", key, result: "equal", modRevision: revision }];
-  const success = [write];
-  for (const companion of companions) {
-    const other = Buffer.from(companion.key);
-    if (companion.value) {
-      compare.push({ target: "mod", key: other, result: "equal", modRevision: companion.revision ?? 0 });
-      success.push({ op: "put", request: { key: other, value: companion.value } });
-    } else success.push({ op: "delete-range", request: { key: other } });
-  }
-  return { compare, success, failure: [{ op: "range", request: { key } }] };
 }
 
 function rangedKv(response: TxnResponse): KeyValue | undefined {

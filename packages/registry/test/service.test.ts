@@ -70,6 +70,30 @@ test("members that create at the same time never give an address or a port twice
   t.is(new Set(made.flatMap(nodePorts)).size, 60);
 });
 
+test("a Service may have more node ports than a txn has operations, and none is given twice", async (t) => {
+  const { services, kv, clock } = await openServices(t);
+  const other = openObjectStores({ kv, schema, clock, random: seededRandom(2) });
+  t.teardown(() => other.close());
+  await other.ready();
+  const members = [services, other.store("", "services")];
+  const counts = [125, 126, 127, 128, 1_100];
+  const made = await Promise.all(
+    counts.map(async (length, i) => {
+      const ports = Array.from({ length }, (_, at) => {
+        return { name: `p${at}`, protocol: "UDP", port: at + 1, targetPort: 80 };
+      });
+      const given = service(`s${i}`, { ...NODE_PORT, ports });
+      return (await members[i % 2]!.create(given, context("ns"))).decode();
+    }),
+  );
+  const prefix = "/registry/ranges/servicenodeports";
+  const keys = { key: Buffer.from(`${prefix}/`), rangeEnd: Buffer.from(`${prefix}0`), countOnly: true };
+  t.is(new Set(made.flatMap(nodePorts)).size, 1_606);
+  t.is((await kv.range(keys)).count, 1_606);
+  for (const i of counts.keys()) await services.delete("ns", `s${i}`, {}, context("ns"));
+  t.is((await kv.range(keys)).count, 0);
+});
+
 test("what imported services hold is not given again, though nothing else says so", async (t) => {
   const { kv, create, services } = await openServices(t, { nodePorts: { first: 30_000, last: 30_001 } });
   const old = service("old", { ...NODE_PORT, clusterIP: "10.0.0.7", clusterIPs: ["10.0.0.7"] });

@@ -6,8 +6,8 @@ import type { Kv } from "@quorate/mvcc";
 import { objectJson, parseJson } from "@quorate/object";
 import { decodeProtobuf, isProtobuf, type SchemaRegistry } from "@quorate/schema";
 import type { RangeAllocation } from "@quorate/schema/api/core/v1";
+import type { CompanionWrite } from "../guarded-txn.ts";
 import { statusOfKvError } from "../kv-status.ts";
-import type { CompanionWrite } from "../object-writer.ts";
 import { PortRange } from "./port-range.ts";
 
 const GVK = { group: "", version: "v1", kind: "RangeAllocation" };

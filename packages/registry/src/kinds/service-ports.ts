@@ -9,7 +9,7 @@ import { allocatesNodePorts, needsHealthPort, needsNodePort } from "@quorate/kin
 import { internalError, invalid, invalidObject, objectJson, unclassified } from "@quorate/object";
 import type { Service, ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { ResourceCache } from "../cache/resource-cache.ts";
-import type { CompanionWrite } from "../object-writer.ts";
+import type { CompanionWrite } from "../guarded-txn.ts";
 import { HeldPorts, portsOf } from "./held-ports.ts";
 import { bitmapWrite, type PortBitmap } from "./port-bitmap.ts";
 import type { PortRange } from "./port-range.ts";
@@ -76,9 +76,11 @@ export class ServicePorts {
     const removed = [...before].filter((port) => !after.has(port));
     const { namespace, name } = (next ?? current!).metadata;
     const owner = Buffer.from(objectJson({ service: `${namespace}/${name}` }));
+    const { prefix } = ports;
+    const readAt = { prefix, revision: ports.changedAt };
     const writes: CompanionWrite[] = [
-      ...added.map((port) => ({ key: `${ports.prefix}${port}`, value: owner, revision: revisionOf(port) })),
-      ...removed.map((port) => ({ key: `${ports.prefix}${port}`, value: undefined })),
+      ...added.map((port) => ({ key: prefix + port, value: owner, revision: revisionOf(port), readAt })),
+      ...removed.map((port) => ({ key: prefix + port, value: undefined })),
     ];
     if (!bitmap || writes.length === 0) return writes;
     const write = bitmapWrite(bitmap, added, new Set([...removed, ...leaked]));

@@ -14,9 +14,10 @@ import {
   unclassified,
 } from "@quorate/object";
 import type { CachedObject } from "../cache/cached-object.ts";
+import type { CompanionWrite } from "../guarded-txn.ts";
 import { objectKey } from "../object-key.ts";
 import { fillSystemMetadata, generatedName } from "../object-names.ts";
-import type { CompanionWrite, WriteOutcome } from "../object-writer.ts";
+import type { WriteOutcome } from "../object-writer.ts";
 import type { WriteContext } from "../resource-store.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
 import { validationFailure } from "./validation-failure.ts";

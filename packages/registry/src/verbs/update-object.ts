@@ -22,8 +22,9 @@ import {
 import { endOfMetadata, withoutStoredErrors } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { isStoredAs, metadataOffset, servedLength } from "../cache/stored-bytes.ts";
+import type { CompanionWrite } from "../guarded-txn.ts";
 import { objectKey } from "../object-key.ts";
-import type { CompanionWrite, WriteOutcome } from "../object-writer.ts";
+import type { WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
 import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";

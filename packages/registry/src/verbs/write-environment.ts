@@ -5,8 +5,9 @@ import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { KubernetesObject } from "@quorate/object";
 import type { KindStrategy, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
+import type { CompanionWrite } from "../guarded-txn.ts";
 import type { ObjectReader } from "../object-reader.ts";
-import type { CompanionWrite, ObjectWriter } from "../object-writer.ts";
+import type { ObjectWriter } from "../object-writer.ts";
 import type { DeleteOptions, WriteContext } from "../resource-store.ts";
 
 /** What a kind does beyond its pure strategy. */
