@@ -94,8 +94,8 @@ async function build(program: Program): Promise<string> {
 }
 
 /**
- * Builds what is missing or outdated (minutes at the first time, so `note` is told); throws one clear line without
- * Go. All programs lie in one folder.
+ * Builds what is missing or outdated (minutes at the first time, so `note` is told); throws one clear line
+ * without Go. All programs lie in one folder.
  */
 export async function buildReferences<Wanted extends Program = keyof ReferenceBinaries>(
   note: (line: string) => void,

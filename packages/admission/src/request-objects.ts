@@ -77,8 +77,8 @@ export class RequestObjects {
 
   /**
    * Replaces the object with a mutated one in the matched version, which is defaulted, converted back and
-   * pruned. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type; then
-   * nothing is changed. `now` is RFC 3339; `changed` may be changed and shared.
+   * pruned. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type;
+   * then nothing is changed. `now` is RFC 3339; `changed` may be changed and shared.
    */
   async replace(as: MatchedResource, changed: JsonObject, now: string): Promise<boolean> {
     const { object } = this.#request;

@@ -7,14 +7,7 @@
  * resumes from the history once the client has caught up.
  */
 
-import {
-  type Kv,
-  type ResponseHeader,
-  textRange,
-  type Watch,
-  type WatchBatch,
-  type WatchRequest,
-} from "@quorate/mvcc";
+import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
@@ -187,8 +180,9 @@ export class WatchStream {
 
   #refusalOf(message: pb.WatchCreateRequest): string | undefined {
     if (message.start_revision < 0) return findRpcError("COMPACTED")!.details;
-    const { start, end } = textRange(message.key, message.range_end);
-    if (end !== undefined && end <= start) return "mvcc: watcher range is empty";
+    const { key, range_end: end } = message;
+    const hasEnd = end.length > 1 || (end.length === 1 && end[0] !== 0);
+    if (hasEnd && Buffer.compare(end, key) <= 0) return "mvcc: watcher range is empty";
     if (message.watch_id !== 0 && this.#watches.has(message.watch_id)) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }

@@ -33,8 +33,8 @@ export const SCENARIO_MUTANTS: readonly Mutant[] = [
       ),
       edit(
         "etcd-api/src/kv/kv-service.ts",
-        "this.#access.checkRead(call, request.key, request.rangeEnd);\n    return yield* encodeRange",
-        "return yield* encodeRange",
+        "this.#access.checkRead(call, request.key, request.rangeEnd);\n    return yield* untilCancelled",
+        "return yield* untilCancelled",
       ),
       edit("etcd-api/src/kv/kv-service.ts", "this.#access.checkRead(call, request.key);\n", ""),
     ],
