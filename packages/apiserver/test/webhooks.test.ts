@@ -106,6 +106,36 @@ test("a webhook sees both objects of a request, in the version that its rule ask
   t.is(deleted.options.kind, "DeleteOptions");
 });
 
+test("a webhook's patch may remove the kind of a built-in object, but not change it", async (t) => {
+  const { admin } = t.context;
+  const hooks = await hooksOf(t);
+  await hooks.configure(admin, "Mutating", "untyped", {
+    path: "/untyped",
+    judge: ({ name }) =>
+      name === "untyped"
+        ? patching({ op: "remove", path: "/kind" }, { op: "remove", path: "/apiVersion" })
+        : patching({ op: "replace", path: "/kind", value: "Secret" }),
+  });
+  t.like(await create(admin, "untyped"), { status: 201, json: { kind: "ConfigMap", apiVersion: "v1" } });
+  t.is((await admin.post(CONFIG_MAPS, about("untyped", "retyped"))).status, 500);
+});
+
+test("a webhook sees the namespace of a Scale that was sent without one", async (t) => {
+  const { admin } = t.context;
+  const hooks = await hooksOf(t);
+  const path = "/api/v1/namespaces/default/replicationcontrollers";
+  const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
+  await admin.post(path, { metadata: { name: "scaled" }, spec: { template } });
+  await hooks.configure(admin, "Mutating", "scaled", {
+    path: "/scaled",
+    judge: ({ object }) => ({ allowed: object.metadata.namespace === "default" }),
+    objectSelector: {},
+    rules: [{ operations: ["*"], apiGroups: [""], apiVersions: ["v1"], resources: ["*/scale"] }],
+  });
+  const scale = { metadata: { name: "scaled" }, spec: { replicas: 2 } };
+  t.like(await admin.request("PUT", `${path}/scaled/scale`, scale), { status: 200 });
+});
+
 test("a webhook that breaks the managed fields is warned of, and they stay", async (t) => {
   const { admin } = t.context;
   const hooks = await hooksOf(t);

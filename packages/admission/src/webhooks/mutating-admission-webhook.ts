@@ -124,6 +124,11 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
       const before = parseJson(object) as JsonObject;
       const { apiVersion, kind } = before;
       const changed = runJsonPatch(before, operations);
+      // Compat: Go webhooks that patch by diffing a typed object remove both, where its TypeMeta is empty.
+      if (isObject(changed) && matched.resource.customKind === undefined) {
+        changed.apiVersion ||= apiVersion!;
+        changed.kind ||= kind!;
+      }
       if (!isObject(changed) || changed.apiVersion !== apiVersion || changed.kind !== kind) {
         throw new PatchFailure(`the object is no ${apiVersion}, Kind=${kind} any more`);
       }

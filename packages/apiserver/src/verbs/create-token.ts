@@ -52,6 +52,7 @@ export async function createToken(request: ResourceRequest): Promise<void> {
   const { dryRun, given } = options;
   const write: WriteKind = { operation: "CREATE", dryRun, kind: TOKEN_REQUEST, options: given };
   requireIdentity(request, body);
+  body.metadata.namespace = namespace;
   const account = (await request.enterStore().get(namespace, name)).decode();
   body.spec ??= {};
   if (!hasField(body.spec, "expirationSeconds")) body.spec["expirationSeconds"] = DEFAULT_SECONDS;

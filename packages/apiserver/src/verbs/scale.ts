@@ -100,6 +100,7 @@ async function write(
       ) as ManagedFieldsEntry[];
       const scale = change(structuredClone(before), before, context.now);
       requireName(request, scale);
+      scale.metadata.namespace = before.metadata.namespace;
       if (!options.isApply) {
         const writer = { manager: request.managerOf(options), now: context.now };
         scaleTracking(schema).update(before, scale, writer);
