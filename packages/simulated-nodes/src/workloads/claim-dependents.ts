@@ -34,7 +34,7 @@ export async function claimDependents(
   const { uid, namespace } = owner.metadata;
   const matches = selectorOf(owner);
   const strays = dependents.ownedBy(uid!).filter((one) => !matches(one));
-  const orphans = dependents.inNamespace(namespace).filter((one) => isOrphan(one) && matches(one));
+  const orphans = dependents.uncontrolledIn(namespace).filter((one) => isOrphan(one) && matches(one));
   for (const stray of strays) await dependents.patchOwner(stray, { uid, $patch: "delete" });
   if (orphans.length === 0) return;
   // Safety: the cache may lag behind the deletion that orphaned them; adopted, they would be collected.

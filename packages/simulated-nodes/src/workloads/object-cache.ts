@@ -24,6 +24,11 @@ export function controllerUid({ metadata }: KubernetesObject): string {
   return metadata.ownerReferences?.find((owner) => owner.controller)?.uid ?? "";
 }
 
+/** Objects without a controller are indexed by their namespace. */
+function ownerKeyOf(object: KubernetesObject): string {
+  return controllerUid(object) || `${object.metadata.namespace}/`;
+}
+
 /** `namespace/name`. */
 export function keyOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace ?? ""}/${metadata.name}`;
@@ -104,6 +109,11 @@ export class ObjectCache {
   /** Those that the object of this uid controls. */
   ownedBy(uid: string): KubernetesObject[] {
     return [...(this.#state.byOwner.get(uid) ?? [])].map((one) => this.#state.objects.get(one)!);
+  }
+
+  /** Those of a namespace that have no controller. */
+  uncontrolledIn(namespace: string | undefined): KubernetesObject[] {
+    return this.ownedBy(`${namespace}/`);
   }
 
   /** Records the result of a write until the watch delivers it, unless the watch has reported a deletion. */
@@ -197,13 +207,9 @@ export class ObjectCache {
     const known = this.#state.objects.get(uid);
     if (known !== undefined && revisionOf(known) > revisionOf(object)) return;
     this.#state.objects.set(uid, object);
-    const owner = controllerUid(object);
-    if (known !== undefined && controllerUid(known) !== owner) this.#disown(known);
-    if (owner !== "") {
-      const owned = this.#state.byOwner.get(owner) ?? new Set();
-      owned.add(uid);
-      this.#state.byOwner.set(owner, owned);
-    }
+    const owner = ownerKeyOf(object);
+    if (known !== undefined && ownerKeyOf(known) !== owner) this.#disown(known);
+    this.#state.byOwner.set(owner, (this.#state.byOwner.get(owner) ?? new Set<string>()).add(uid));
     for (const listener of this.#state.listeners) listener(object, known);
   }
 
@@ -216,7 +222,7 @@ export class ObjectCache {
   }
 
   #disown(object: KubernetesObject): void {
-    const owner = controllerUid(object);
+    const owner = ownerKeyOf(object);
     const owned = this.#state.byOwner.get(owner);
     owned?.delete(object.metadata.uid!);
     if (owned?.size === 0) this.#state.byOwner.delete(owner);
