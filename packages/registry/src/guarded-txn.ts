@@ -11,10 +11,17 @@ export interface CompanionWrite {
   readonly value: Buffer | undefined;
   /** Default 0: the key is absent. */
   readonly revision?: number;
-  /** Shared by keys that may come in hundreds: their prefix, and the revision at which it was read. */
-  readonly readAt?: { readonly prefix: string; readonly revision: number };
+  /** Shared by keys that may come in hundreds. */
+  readonly group?: KeyGroup;
   /** For a key that many objects share (one in a txn at most): the same change to its newest revision. */
   readonly rebase?: () => Promise<CompanionWrite>;
+}
+
+/** Keys with one prefix, which one comparison can guard. */
+interface KeyGroup {
+  readonly prefix: string;
+  /** The newest revision at which each of them is known to have its `revision`. */
+  unchangedAt(): number;
 }
 
 /** Bound: etcd takes 128 comparisons, and 128 operations in a txn and the txns around it together. */
@@ -34,18 +41,18 @@ export function guardedTxn(
   const compare: Compare[] = [{ target: "mod", key, result: "equal", modRevision: revision }];
   const success = [write];
   const isFlat = companions.length < FLAT_OPS_MAX;
-  let compared: CompanionWrite["readAt"];
-  for (const { value, readAt, ...companion } of companions) {
+  let compared: KeyGroup | undefined;
+  for (const { value, group, ...companion } of companions) {
     const other = Buffer.from(companion.key);
     if (!value) {
       success.push({ op: "delete-range", request: { key: other } });
       continue;
     }
     success.push({ op: "put", request: { key: other, value } });
-    if (isFlat || !readAt)
+    if (isFlat || !group)
       compare.push({ target: "mod", key: other, result: "equal", modRevision: companion.revision ?? 0 });
-    else if (readAt !== compared) compare.push(unwrittenSince(readAt));
-    compared = readAt;
+    else if (group !== compared) compare.push(compareGroup(group));
+    compared = group;
   }
   return {
     compare,
@@ -54,10 +61,10 @@ export function guardedTxn(
   };
 }
 
-/** One comparison for many keys; it also fails where another key with their prefix was written. */
-function unwrittenSince({ prefix, revision }: NonNullable<CompanionWrite["readAt"]>): Compare {
+/** It also fails where another key with the prefix is written while the txn is under way. */
+function compareGroup({ prefix, unchangedAt }: KeyGroup): Compare {
   const key = Buffer.from(prefix);
-  return { target: "mod", key, rangeEnd: prefixEnd(key), result: "less", modRevision: revision + 1 };
+  return { target: "mod", key, rangeEnd: prefixEnd(key), result: "less", modRevision: unchangedAt() + 1 };
 }
 
 function nested(ops: readonly RequestOp[]): readonly RequestOp[] {

@@ -94,6 +94,24 @@ test("a Service may have more node ports than a txn has operations, and none is 
   t.is((await kv.range(keys)).count, 0);
 });
 
+test("a Service with many node ports is admitted again only if one of its own was taken", async (t) => {
+  const { services, create } = await openServices(t);
+  const ports = Array.from({ length: 200 }, (_, at) => {
+    return { name: `p${at}`, protocol: "UDP", port: at + 1, targetPort: 80, nodePort: 30_000 + at };
+  });
+  let admitted = 0;
+  const createBeside = (nodePort: number) => {
+    const admit = async () => {
+      await create(`small${admitted++}`, { ...NODE_PORT, ports: [{ ...ports[0], nodePort }] });
+    };
+    return services.create(service("large", { ...NODE_PORT, ports }), context("ns", "", { admit }));
+  };
+  t.regex((await refusal(t, createBeside(30_199))).message ?? "", /provided port is already allocated/);
+  ports.pop();
+  await createBeside(31_000);
+  t.is(admitted, 2);
+});
+
 test("what imported services hold is not given again, though nothing else says so", async (t) => {
   const { kv, create, services } = await openServices(t, { nodePorts: { first: 30_000, last: 30_001 } });
   const old = service("old", { ...NODE_PORT, clusterIP: "10.0.0.7", clusterIPs: ["10.0.0.7"] });

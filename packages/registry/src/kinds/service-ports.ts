@@ -76,10 +76,13 @@ export class ServicePorts {
     const removed = [...before].filter((port) => !after.has(port));
     const { namespace, name } = (next ?? current!).metadata;
     const owner = Buffer.from(objectJson({ service: `${namespace}/${name}` }));
-    const { prefix } = ports;
-    const readAt = { prefix, revision: ports.changedAt };
+    const { prefix, changedAt } = ports;
+    // Other Services may take other ports during admission.
+    const unchangedAt = () =>
+      added.some((port) => revisionOf(port) > changedAt) ? changedAt : ports.changedAt;
+    const group = { prefix, unchangedAt };
     const writes: CompanionWrite[] = [
-      ...added.map((port) => ({ key: prefix + port, value: owner, revision: revisionOf(port), readAt })),
+      ...added.map((port) => ({ key: prefix + port, value: owner, revision: revisionOf(port), group })),
       ...removed.map((port) => ({ key: prefix + port, value: undefined })),
     ];
     if (!bitmap || writes.length === 0) return writes;
