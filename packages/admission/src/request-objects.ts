@@ -76,16 +76,16 @@ export class RequestObjects {
   }
 
   /**
-   * Replaces the object with a mutated one in the matched version, which is defaulted, converted back and
-   * pruned. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type;
-   * then nothing is changed. `now` is RFC 3339; `changed` may be changed and shared.
+   * Replaces the object with a mutated one in the matched version, which is pruned, defaulted and converted
+   * back. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type; then
+   * nothing is changed. `now` is RFC 3339; `changed` may be changed and shared.
    */
   async replace(as: MatchedResource, changed: JsonObject, now: string): Promise<boolean> {
     const { object } = this.#request;
     if (object === undefined) return false;
     const kind = this.#conversion.schema.kindOf(as.kind.kind === as.resource.kind ? as.resource : as.kind);
     const storedAs = kind.versions?.storedAs;
-    // Safety: a custom resource may hold fields that only the request's or the storage version has.
+    // Safety: a custom resource may hold fields that only another version has. The store prunes it.
     const spansVersions =
       storedAs !== undefined && (changed.apiVersion !== storedAs || object.apiVersion !== storedAs);
     const { object: checked } = kind.check(spansVersions ? cloneJson(changed) : changed);
@@ -93,10 +93,6 @@ export class RequestObjects {
     const isChanged = isOwnedSince(object, now) || !jsonEqual(checked, await this.object(as));
     kind.applyDefaults(checked, { now });
     const own = await this.#turnedBack(checked as unknown as KubernetesObject, object);
-    // The store prunes only what it has to convert.
-    if (spansVersions && own.apiVersion === storedAs) {
-      kind.versions?.find(storedAs)?.refit(own as unknown as JsonObject, false);
-    }
     this.#objects = undefined;
     become(object, own);
     return isChanged;

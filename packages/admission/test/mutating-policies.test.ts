@@ -90,10 +90,10 @@ test(
       return (await fixture.admit({ ...dial, items: [item] }))["items"];
     };
     await set("b", "v1beta1", "both", "'b'");
-    t.deepEqual(await admitted("v1", { added: "own" }), [{ added: "own", both: "b" }]);
+    t.deepEqual(await admitted("v1", { added: "own" }), [{ added: "own", both: "b", dropped: "d" }]);
     await set("a", "v1", "added", "'a'");
     t.deepEqual(await admitted("v1beta1", { dropped: "own" }), [{ dropped: "own", added: "a", both: "b" }]);
     await set("c", "v1beta1", "both", "null");
-    t.deepEqual(await admitted("v1", {}), [{ added: "a" }]);
+    t.deepEqual(await admitted("v1", {}), [{ added: "a", dropped: "d" }]);
   }),
 );

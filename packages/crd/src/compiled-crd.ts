@@ -90,6 +90,11 @@ export class CompiledCrd {
       .sort((a, b) => compareVersions(a.version, b.version));
   }
 
+  /** Served or not. */
+  get versionCount(): number {
+    return this.#kinds.size;
+  }
+
   /** The kind in one of the CRD's versions, served or not. */
   findKind(version: string): CustomKind | undefined {
     return this.#kinds.get(version);

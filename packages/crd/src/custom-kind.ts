@@ -40,6 +40,7 @@ interface ServedCrd {
   readonly listKind: string;
   readonly namespaced: boolean;
   readonly storageVersion: string;
+  readonly versionCount: number;
   readonly isTerminating: boolean;
   readonly preservesUnknown: boolean;
   readonly webhook: JsonObject | undefined;
@@ -163,6 +164,10 @@ export class CustomKind implements Kind, KindVersions {
 
   get isTerminating(): boolean {
     return this.crd.isTerminating;
+  }
+
+  get hasOtherVersions(): boolean {
+    return this.crd.versionCount > 1;
   }
 
   get addsToWritten(): boolean {

@@ -187,6 +187,15 @@ test("a CRD that changes shows old objects as it says now, and new defaults end 
   t.is((await reader.until(2)).at(-1), "ERROR 410", "no event tells of the new default");
 });
 
+test("a field of another version, as admission may add it, is not stored", async (t) => {
+  const versions = [version("v1", { a: text() }, true), version("v2", { b: text() })];
+  const { dials } = await open(t, definition(versions));
+  for (const dryRun of [true, false]) {
+    const made = await dials("v1").create(dial("v1", "x", { a: "1", b: "2" }), context("ns", "", { dryRun }));
+    t.deepEqual(made.decode().spec, { a: "1" });
+  }
+});
+
 test("a watch outlives a change of its CRD that keeps its version and defaults", async (t) => {
   const spec = { a: text({ default: "1" }) };
   const { dials, change, stores } = await open(t, definition([version("v1", spec, true)]));

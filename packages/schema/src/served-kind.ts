@@ -105,6 +105,8 @@ export interface KindVersions {
   readonly isTerminating: boolean;
   /** Whether objects that were just written are shown with more than was stored: a status with defaults. */
   readonly addsToWritten: boolean;
+  /** Whether the CRD has other versions, whose fields admission may have added to an object of this one. */
+  readonly hasOtherVersions: boolean;
   /** The same of another version; undefined where the CRD has none of this name. */
   find(apiVersion: string): (Kind & KindVersions) | undefined;
   /**

@@ -19,6 +19,10 @@ function encodeSorted(object: KubernetesObject): Buffer {
   return encodeStored(inStoredOrder(object));
 }
 
+function needsWebhook({ storedAs, apiVersion, webhook }: KindVersions): boolean {
+  return storedAs !== apiVersion && webhook !== undefined;
+}
+
 /** One version's view of the stored objects. */
 export class ObjectVersions {
   readonly #resource: ResourceTable;
@@ -89,15 +93,14 @@ export class ObjectVersions {
   /** The bytes to store of an object of this version, which is not changed. */
   encode(object: KubernetesObject): Buffer | Promise<Buffer> {
     const kind = this.#kind();
-    if (kind.storedAs === kind.apiVersion) return encodeSorted(object);
-    if (kind.webhook !== undefined) return this.convert(object, kind.storedAs).then(encodeSorted);
+    if (needsWebhook(kind)) return this.convert(object, kind.storedAs).then(encodeSorted);
     return encodeSorted(this.asStored(object));
   }
 
   /** As `encode` would write it; unchanged if that needs a webhook. */
   asStored(object: KubernetesObject): KubernetesObject {
     const kind = this.#kind();
-    if (kind.storedAs === kind.apiVersion || kind.webhook !== undefined) return object;
+    if (!kind.hasOtherVersions || needsWebhook(kind)) return object;
     const stored = { ...object, apiVersion: kind.storedAs };
     kind.find(kind.storedAs)?.refit(stored as unknown as JsonObject, false);
     return stored;
