@@ -37,6 +37,7 @@ test("a learner joins, catches up through a snapshot, is promoted, and an old me
     () => (leader.replica.status().progress.find(({ id }) => id === 4n)?.match ?? 0) > 50,
     "the learner's answers",
   );
+  await cluster.until(() => leader.replica.status().members.every(({ name }) => name !== ""), "names");
   await change(cluster, "promote", 4n);
   await cluster.until(() => !joined.replica.status().isLearner, "promotion");
   await cluster.until(
