@@ -14,6 +14,7 @@ import { Exchange } from "../src/exchange.ts";
 import { DEFAULT_LIMITS } from "../src/limits.ts";
 import { Backend } from "../src/proxy/backend.ts";
 import { forward } from "../src/proxy/forward.ts";
+import { readResponse } from "../src/proxy/read-response.ts";
 import { sendStatus } from "../src/response/send-status.ts";
 import { ApiClient, responseOf } from "./support/api-client.ts";
 import { type Issued, issueCa, issueCertificate } from "./support/certificates.ts";
@@ -215,6 +216,20 @@ test("a kept connection that the server has closed costs no request", async (t) 
     t.is((await client.get("/")).text, "ok");
     (server as ReturnType<typeof createPlain>).closeIdleConnections();
   }
+});
+
+test("a GET is retried once if its pooled connection closes under it; a POST is not", async (t) => {
+  const used = new WeakSet<Socket>();
+  const { client, backend } = await proxied(t, "https", ({ socket }, response) => {
+    if (used.has(socket)) socket.destroy();
+    else response.end("ok");
+    used.add(socket);
+  });
+  for (let i = 0; i < 2; i++) {
+    t.is((await client.get("/")).text, "ok");
+    t.is(String((await readResponse(backend, GET, { limitMs: 30_000, bytesMax: 10 })).bytes), "ok");
+  }
+  t.is((await client.post("/", {})).status, 503);
 });
 
 test("WebSockets go through", async (t) => {

@@ -233,6 +233,9 @@ test("a log is read with the client's options, and wrong ones are rejected", asy
   t.is(await log("", "broken"), "500 Internal error occurred: no such luck");
   await admin.post(PODS, podOn("missing", "new"));
   t.is(await log("", "missing"), "404 the server could not find the requested resource ( pods/log missing)");
+  // The kubelet closes a pooled connection just as it is used again.
+  await admin.post(PODS, podOn("closing", "new"));
+  for (let i = 0; i < 2; i++) t.regex(await log("", "closing"), /^text\/plain said to/);
 });
 
 test("a log that is followed comes as it is written, over a WebSocket too", async (t) => {

@@ -3,7 +3,7 @@
 import { connect as connectPlain, isIP, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, createSecureContext, type SecureContext } from "node:tls";
-import { startTimer } from "@quorate/base";
+import { BoundedCache, startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import { checkSubjectAltNames, hostPort } from "@quorate/webhook";
 
@@ -47,6 +47,18 @@ function withTimeout(transport: Duplex): Duplex {
   return transport;
 }
 
+/** Bound: a cluster has a few CAs and client certificates for its backends, and thousands of kubelets. */
+const secureContexts = new BoundedCache<string, SecureContext>(16);
+
+/** Shared between backends: one takes 0.5 ms to make, and 60 KB. It has no client sessions. */
+function secureContextOf({ ca, cert, key }: BackendTls): SecureContext {
+  const id = JSON.stringify([ca, cert, key]);
+  const context =
+    secureContexts.get(id) ?? createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+  secureContexts.set(id, context);
+  return context;
+}
+
 /** Makes connections to one server. */
 export class Dialler {
   readonly #address: BackendAddress;
@@ -55,8 +67,7 @@ export class Dialler {
   /** Throws where certificate, key or CA can't be read. */
   constructor(address: BackendAddress) {
     this.#address = address;
-    const { ca, cert, key } = address.tls ?? {};
-    this.#context = address.tls && createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+    this.#context = address.tls && secureContextOf(address.tls);
   }
 
   /** `protocols` are offered by ALPN. Rejects where there is no connection in time. */

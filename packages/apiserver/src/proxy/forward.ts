@@ -9,6 +9,7 @@ import type { Exchange } from "../exchange.ts";
 import type { Backend, BackendCall, BackendRequest, BackendResponse } from "./backend.ts";
 import { forwardUpgrade } from "./forward-upgrade.ts";
 import { requestHeaders } from "./forwarded-headers.ts";
+import { RoundTrip } from "./round-trip.ts";
 import { sendResponse } from "./send-response.ts";
 
 /** How the backend request differs from the client's. */
@@ -22,9 +23,6 @@ export interface Forwarding {
   /** Changes a response before it is sent, for example its links. */
   readonly rewrite?: (response: BackendResponse) => BackendResponse | Promise<BackendResponse>;
 }
-
-/** Methods that may be retried if a reused connection closes under them. */
-const REPEATABLE: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 
 /**
  * Resolves when the response is sent or the client gone. Rejects with a StatusError (503) where the server
@@ -50,55 +48,35 @@ export async function forward(exchange: Exchange, backend: Backend, forwarding: 
 
 class Forwarded {
   readonly #exchange: Exchange;
-  readonly #backend: Backend;
-  readonly #asked: BackendRequest;
+  readonly #roundTrip: RoundTrip;
   readonly #forwarding: Forwarding;
-  #call: BackendCall | undefined;
   #isSent: boolean;
 
   constructor(exchange: Exchange, backend: Backend, asked: BackendRequest, forwarding: Forwarding) {
     this.#exchange = exchange;
-    this.#backend = backend;
-    this.#asked = asked;
+    this.#roundTrip = new RoundTrip(backend, asked);
     this.#forwarding = forwarding;
     this.#isSent = !asked.hasBody;
   }
 
   async run(): Promise<void> {
     const { sink, request } = this.#exchange;
-    const leave = (): void => this.#call?.abort();
+    const leave = (): void => this.#roundTrip.abort();
+    if (this.#exchange.isClosed) leave();
     sink.on("close", leave);
     try {
-      const response = await this.#inTime(this.#send());
+      const response = await this.#inTime(this.#roundTrip.send((call) => this.#sendBody(call)));
       const { rewrite } = this.#forwarding;
       await sendResponse(this.#exchange, rewrite ? await rewrite(response) : response);
     } catch (error) {
-      this.#call?.abort();
+      this.#roundTrip.abort();
       throw error;
     } finally {
       sink.off("close", leave);
       // The server completed its response before reading the whole request.
       if (!this.#isSent) {
         request.refuseBody();
-        this.#call?.abort();
-      }
-    }
-  }
-
-  async #send(): Promise<BackendResponse> {
-    for (let isFirst = true; ; isFirst = false) {
-      const call = await this.#backend.open(this.#asked);
-      this.#call = call;
-      // Avoids an unhandled rejection while nothing awaits it.
-      call.body.on("error", () => {});
-      if (this.#exchange.isClosed) call.abort();
-      else if (!this.#isSent) this.#sendBody(call);
-      try {
-        return await call.response;
-      } catch (error) {
-        const { method, hasBody } = this.#asked;
-        const mayRepeat = isFirst && !hasBody && REPEATABLE.has(method) && call.isOnReused;
-        if (!mayRepeat || this.#exchange.isClosed) throw error;
+        this.#roundTrip.abort();
       }
     }
   }

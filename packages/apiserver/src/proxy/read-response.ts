@@ -1,7 +1,8 @@
 /** Sends a request of our own to a backend, and buffers the whole response. */
 import type { IncomingHttpHeaders } from "node:http";
 import { startTimer } from "@quorate/base";
-import type { Backend, BackendCall, BackendRequest } from "./backend.ts";
+import type { Backend, BackendRequest } from "./backend.ts";
+import { RoundTrip } from "./round-trip.ts";
 
 /** A response with its body. */
 export interface BufferedResponse {
@@ -23,13 +24,10 @@ export async function readResponse(
   { limitMs, bytesMax }: ResponseLimits,
 ): Promise<BufferedResponse> {
   const late = Promise.withResolvers<never>();
-  let call: BackendCall | undefined;
-  let isOver = false;
+  const roundTrip = new RoundTrip(backend, request);
   const timer = startTimer(limitMs, () => late.reject(new Error(`no response within ${limitMs / 1000} s`)));
   const asked = (async () => {
-    call = await backend.open(request);
-    if (isOver) call.abort();
-    const { status, headers, body, isWhole } = await call.response;
+    const { status, headers, body, isWhole } = await roundTrip.send();
     const chunks: Buffer[] = [];
     let length = 0;
     for await (const chunk of body) {
@@ -43,9 +41,8 @@ export async function readResponse(
   try {
     return await Promise.race([asked, late.promise]);
   } catch (error) {
-    isOver = true;
     asked.catch(() => {});
-    call?.abort();
+    roundTrip.abort();
     throw error;
   } finally {
     timer.cancel();

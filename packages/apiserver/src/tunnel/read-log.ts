@@ -4,6 +4,7 @@ import { pipeline } from "node:stream/promises";
 import { badRequest, unclassified } from "@quorate/object";
 import { acceptWebSocket, closeWebSocket, offeredProtocols, sendMessage } from "@quorate/streams";
 import type { BackendResponse } from "../proxy/backend.ts";
+import { RoundTrip } from "../proxy/round-trip.ts";
 import { sendResponse } from "../proxy/send-response.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { wantsWebSocket } from "../response/web-socket-sink.ts";
@@ -48,19 +49,17 @@ async function requestLog(
 ): Promise<BackendResponse> {
   const backend = kubelet.backend(query.isTrue("insecureSkipTLSVerifyBackend"));
   const headers = { host: kubelet.authority, "user-agent": "quorate" };
+  const roundTrip = new RoundTrip(backend, { method: "GET", path, headers, hasBody: false });
+  const leave = (): void => roundTrip.abort();
+  if (exchange.isClosed) leave();
+  exchange.sink.on("close", leave);
   try {
-    const call = await backend.open({ method: "GET", path, headers, hasBody: false });
-    call.body.on("error", () => {});
-    const leave = (): void => call.abort();
-    exchange.sink.on("close", leave);
-    try {
-      return await call.response;
-    } finally {
-      exchange.sink.off("close", leave);
-    }
+    return await roundTrip.send();
   } catch (error) {
     const where = `Get "${kubelet.scheme}://${kubelet.authority}${path}"`;
     throw unclassified(`${where}: ${dialFailureText(error, kubelet.authority)}`);
+  } finally {
+    exchange.sink.off("close", leave);
   }
 }
 

@@ -49,6 +49,7 @@ export async function startFakeKubelet(
   const asked: string[] = [];
   const clients = new Set<string>();
   const sockets = new Set<Socket>();
+  const used = new WeakSet<Socket>();
   let onInput = (_input: string): void => {};
   const server = createServer({ cert, key, ca, requestCert: true, rejectUnauthorized: false });
   server.on("secureConnection", (socket) => {
@@ -58,7 +59,10 @@ export async function startFakeKubelet(
   });
   server.on("request", (request, response) => {
     asked.push(`${request.method} ${request.url}`);
-    if (request.url?.includes("/broken")) response.writeHead(500).end("no such luck");
+    const isReused = used.has(request.socket);
+    used.add(request.socket);
+    if (isReused && request.url?.includes("/closing")) request.socket.destroy();
+    else if (request.url?.includes("/broken")) response.writeHead(500).end("no such luck");
     else if (request.url?.includes("/missing")) response.writeHead(404).end("gone");
     else if (request.url?.includes("follow=true")) response.write("first\n");
     else response.end(`said to ${request.url}\n`);
