@@ -1,6 +1,6 @@
 export { BoundedCache } from "./bounded-cache.ts";
 export { BytePool } from "./byte-pool.ts";
-export { compareBytes, equalBytes, prefixEnd } from "./bytes.ts";
+export { compareBytes, dataViewOf, equalBytes, prefixEnd } from "./bytes.ts";
 export { type Clock, ManualClock, SystemClock, startPolling, startTimer, type Timer } from "./clock.ts";
 export { CodedError, hasCode, messageOf } from "./coded-error.ts";
 export { CRC32C_START, crc32c, crc32cOf } from "./crc32c.ts";

@@ -9,6 +9,7 @@
  *
  * It is a string, because V8 compacts its heap, where slabs of buffers would fragment as objects change.
  */
+import { dataViewOf } from "@quorate/base";
 import type { ByteSource } from "../stored-object.ts";
 
 /** Numbers take two bytes. */
@@ -85,10 +86,6 @@ function numberAt(text: string, at: number): number {
   return text.charCodeAt(at) | (text.charCodeAt(at + 1) << 8);
 }
 
-function viewOf({ buffer, byteOffset, length }: Buffer): DataView {
-  return new DataView(buffer, byteOffset, length);
-}
-
 function hashAt(view: DataView, at: number): number {
   const first = Math.imul(view.getInt32(at, true), 0x85ebca6b);
   return Math.imul(first ^ view.getInt32(at + MATCH_BYTES_MIN - 4, true), 0x9e3779b1) >>> (32 - HASH_BITS);
@@ -107,7 +104,7 @@ function matchLength(target: DataView, at: number, base: DataView, from: number,
 export class DeltaEncoder {
   readonly #offsets = new Uint16Array(1 << HASH_BITS);
   readonly #out = Buffer.allocUnsafeSlow(DELTA_BYTES.max + 4 * HEAD_BYTES);
-  readonly #numbers = viewOf(this.#out);
+  readonly #numbers = dataViewOf(this.#out);
   #end = 0;
   #hashed: Buffer | undefined;
 
@@ -115,8 +112,8 @@ export class DeltaEncoder {
   encode(bytes: Buffer, base: Buffer): Delta | undefined {
     const { length } = bytes;
     const lastFrom = base.length - MATCH_BYTES_MIN;
-    const target = viewOf(bytes);
-    const source = viewOf(base);
+    const target = dataViewOf(bytes);
+    const source = dataViewOf(base);
     if (base !== this.#hashed) this.#hash(base, source);
     const offsets = this.#offsets;
     const bytesMax = Math.floor(length * SHARE_MAX);

@@ -5,6 +5,7 @@
  * Methods for values take the position behind the value's tag and the end of its message, and return the
  * position behind the value.
  */
+import { dataViewOf } from "@quorate/base";
 import { objectJson } from "@quorate/object";
 import { ForwardReader } from "./forward-reader.ts";
 import type { ProtoValue } from "./proto-plan.ts";
@@ -34,10 +35,6 @@ export function jsonConstant(text: string): JsonConstant {
   return { words, length };
 }
 
-function viewOf({ buffer, byteOffset, length }: Buffer): DataView {
-  return new DataView(buffer, byteOffset, length);
-}
-
 /** Whether one of four bytes is a control character, a quote or a backslash. */
 function needsEscape(word: number): boolean {
   const borrows =
@@ -63,10 +60,10 @@ export class JsonOutput {
   constructor(message: Buffer) {
     if (scratch === undefined) {
       const bytes = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
-      scratch = { bytes, view: viewOf(bytes) };
+      scratch = { bytes, view: dataViewOf(bytes) };
     }
     this.message = message;
-    this.#messageView = viewOf(message);
+    this.#messageView = dataViewOf(message);
     this.#reader = new ForwardReader(message);
     this.#out = scratch.bytes;
     this.#view = scratch.view;
@@ -211,7 +208,7 @@ export class JsonOutput {
     const grown = Buffer.allocUnsafeSlow(2 * (this.#limit + bytes));
     this.#out.copy(grown, 0, 0, this.#at);
     this.#out = grown;
-    this.#view = viewOf(grown);
+    this.#view = dataViewOf(grown);
     this.#limit = grown.length - SPARE_BYTES;
   }
 }
