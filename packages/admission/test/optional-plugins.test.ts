@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { ExecutionContext } from "ava";
+import { checkPluginConfiguration } from "../src/admission-settings.ts";
 import { NOT_SIMULATED } from "../src/plugins/not-simulated.ts";
 import type { AdmissionFixture } from "./support/admission-fixture.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
@@ -155,6 +156,44 @@ testPlugin(
       key,
       operator: "Exists",
     })),
+  },
+);
+
+testPlugin(
+  "PodTolerationRestriction",
+  "configured tolerations are decoded like those of a pod",
+  async (t, { add, admit, warnings }) => {
+    let count = 0;
+    const tolerationsOf = async (annotation: string, list: unknown, spec?: object) => {
+      const namespace = `n${count++}`;
+      const key = `scheduler.alpha.kubernetes.io/${annotation}`;
+      await add(namespaced(namespace, { [key]: JSON.stringify(list) }));
+      await add({ kind: "ServiceAccount", apiVersion: "v1", metadata: { name: "default", namespace } });
+      const all = (await admit(pod(spec), { namespace })).spec!.tolerations as JsonObject[];
+      return all.filter(({ key }) => key === "a");
+    };
+    const loose = { Key: "a", operator: "Exists", value: "", tolerationSeconds: null, efect: "NoExecute" };
+    t.deepEqual(await tolerationsOf("defaultTolerations", [loose]), [{ key: "a", operator: "Exists" }]);
+    t.regex(warnings.join(), /defaultTolerations\[0\]: unknown field "efect"/);
+    t.deepEqual(await tolerationsOf("defaultTolerations", null), []);
+    const quoted = { key: "a", effect: "NoExecute", tolerationSeconds: "300" };
+    const message = await messageOf(t, () => tolerationsOf("defaultTolerations", [quoted]));
+    t.regex(message, /defaultTolerations\[0\]\.tolerationSeconds must be an integer/);
+
+    const spec = { tolerations: [{ key: "a", value: "b" }] };
+    const allow = (one: object) =>
+      tolerationsOf("tolerationsWhitelist", [one, { operator: "Exists", effect: "NoExecute" }], spec);
+    t.deepEqual(await allow({ key: "a", value: "b", effect: "" }), spec.tolerations);
+    t.regex(await messageOf(t, () => allow({ Key: "z", operator: "Exists" })), /namespace whitelist/);
+
+    const given = {
+      kind: "Configuration",
+      apiVersion: "podtolerationrestriction.admission.k8s.io/v1alpha1",
+      default: [{ key: "a", value: true }],
+    };
+    t.throws(() => checkPluginConfiguration("PodTolerationRestriction", given), {
+      message: /default\[0\]\.value must be a string/,
+    });
   },
 );
 

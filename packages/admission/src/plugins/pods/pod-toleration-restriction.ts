@@ -2,7 +2,7 @@
  * PodTolerationRestriction: the pods of a namespace get its default tolerations, and may have no others than
  * it allows. Both are set in annotations of the namespace, or for all namespaces in the configuration.
  */
-import { isObject, type JsonObject, JsonSet, objectsIn, parseJson, stringIn } from "@quorate/object";
+import { type JsonObject, JsonSet, objectsIn, parseJson } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { NamespaceLookup } from "../../matching/namespace-lookup.ts";
@@ -10,6 +10,7 @@ import { badConfiguration, requireShape } from "../../plugin-configuration.ts";
 import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { isBestEffort } from "../limits/quota-scopes.ts";
+import { readTolerations } from "./read-tolerations.ts";
 import { mergeTolerations, TolerationIndex } from "./tolerations.ts";
 
 /** For namespaces without annotations. */
@@ -27,24 +28,15 @@ const SHAPE = {
   versions: ["v1alpha1"],
   fields: ["default", "whitelist"],
 };
-const OPERATORS = ["", "Equal", "Exists", "Gt", "Lt"];
-const EFFECTS = ["", "NoSchedule", "PreferNoSchedule", "NoExecute"];
 
 /** Throws CodedError `BadAdmissionConfiguration`. */
 export function readTolerationRestriction(given: JsonObject): TolerationRestriction {
   requireShape(given, SHAPE);
-  const faults = ["default", "whitelist"].flatMap((key) => {
-    const list = given[key] ?? [];
-    if (!Array.isArray(list)) return [`${key} must be a list of tolerations`];
-    return list.flatMap((item, index) => (isToleration(item) ? [] : [`${key}[${index}] is no toleration`]));
-  });
+  const defaults = readTolerations(given.default ?? [], "default");
+  const whitelist = readTolerations(given.whitelist ?? [], "whitelist");
+  const faults = [defaults, whitelist].flatMap((read) => [...read.faults, ...read.unknown]);
   if (faults.length > 0) throw badConfiguration(PLUGIN, faults);
-  return { default: objectsIn(given, "default"), whitelist: objectsIn(given, "whitelist") };
-}
-
-function isToleration(item: unknown): boolean {
-  if (!isObject(item)) return false;
-  return OPERATORS.includes(stringIn(item, "operator")) && EFFECTS.includes(stringIn(item, "effect"));
+  return { default: defaults.tolerations, whitelist: whitelist.tolerations };
 }
 
 /** Merges and checks the tolerations of pods. */
@@ -95,12 +87,16 @@ export class PodTolerationRestriction implements AdmissionPlugin {
     const text = metadata.annotations?.[PREFIX + name];
     if (text === undefined) return undefined;
     if (text === "") return [];
+    const source = `annotation ${PREFIX}${name} of its namespace`;
+    let list: unknown;
     try {
-      const list: unknown = parseJson(text);
-      if (Array.isArray(list) && list.every(isToleration)) return list as JsonObject[];
+      list = parseJson(text);
     } catch {
-      // Reported below.
+      throw deny(request, `${source} is no list of tolerations`);
     }
-    throw deny(request, `annotation ${PREFIX}${name} of its namespace is no list of tolerations`);
+    const { tolerations, faults, unknown } = readTolerations(list ?? [], name);
+    if (faults.length > 0) throw deny(request, `${source} is no list of tolerations: ${faults[0]}`);
+    if (unknown.length > 0) request.warn(`${source}: ${unknown[0]}`);
+    return tolerations;
   }
 }
