@@ -46,3 +46,15 @@ test(
     { authorizer: allowing() },
   ),
 );
+
+test(
+  "who may change all finalizers may make an owner of an unknown kind wait",
+  withFixture(
+    async (t, fixture) => {
+      const object = owned(true);
+      Object.assign(object.metadata.ownerReferences![0]!, { apiVersion: "example.com/v1" });
+      await t.notThrowsAsync(() => fixture.admit(object));
+    },
+    { authorizer: allowing("update */finalizers *"), enabled: [NAME] },
+  ),
+);

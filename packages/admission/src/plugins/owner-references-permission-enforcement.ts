@@ -9,6 +9,8 @@ import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { deny } from "../rejection.ts";
 
+const UPDATE_ALL = { verb: "update", group: "*", version: "*", resource: "*", namespace: "", name: "*" };
+
 /** Validates the owners of everything that is written. */
 export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
   readonly name = "OwnerReferencesPermissionEnforcement";
@@ -31,8 +33,10 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
     const owners = ownersOf(object);
     if (jsonEqual(owners, ownersOf(oldObject))) return;
     if (operation === "UPDATE") await this.#requireDelete(request);
-    for (const owner of newlyBlocking(owners, ownersOf(oldObject)))
-      await this.#requireFinalizers(request, owner);
+    const blocking = newlyBlocking(owners, ownersOf(oldObject));
+    // Whoever may update all finalizers needs no lookup of the owner's kind, which may not be served here.
+    if (blocking.length === 0 || (await this.#allows(request, UPDATE_ALL, "finalizers"))) return;
+    for (const owner of blocking) await this.#requireFinalizers(request, owner);
   }
 
   async #requireDelete(request: AdmissionRequest): Promise<void> {
