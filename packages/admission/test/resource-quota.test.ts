@@ -1,4 +1,5 @@
 import type { KubernetesObject } from "@quorate/object";
+import { usageOf } from "../src/plugins/limits/quota-usage.ts";
 import { type AdmissionFixture, account, pod } from "./support/admission-fixture.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
@@ -288,3 +289,29 @@ test(
     t.deepEqual(await usedOf(fixture), { services: "2" });
   }),
 );
+
+const LIMITED_CPU = {
+  kind: "ResourceQuotaConfiguration",
+  apiVersion: "apiserver.config.k8s.io/v1",
+  limitedResources: [{ resource: "pods", matchContains: ["cpu"] }],
+};
+
+test(
+  "an update needs a quota for a limited resource only if it adds usage",
+  withFixture(
+    async (t, fixture) => {
+      const resize = (cpu: string) =>
+        fixture.admit(asking(cpu), { operation: "UPDATE", subresource: "resize", oldObject: asking("2") });
+      await t.notThrowsAsync(resize("1"));
+      t.regex((await rejectionOf(t, () => resize("3"))).message, /insufficient quota to consume/);
+    },
+    { configurations: { ResourceQuota: LIMITED_CPU } },
+  ),
+);
+
+test("overhead is not added to a limit of zero, which means none", (t) => {
+  const object = asking("0");
+  object.spec!.overhead = { cpu: "100m" };
+  const usage = usageOf(object, { group: "", resource: "pods" });
+  t.deepEqual([usage.get("requests.cpu"), usage.get("limits.cpu")].map(String), ["100m", "0"]);
+});

@@ -66,7 +66,10 @@ function addPod(usage: Resources, pod: KubernetesObject): void {
     if (STANDARD.has(name) || isHuge || name.includes("/")) usage.set(`requests.${name}`, quantity);
   }
   for (const [name, quantity] of heldBy(pod, "limits")) {
-    if (STANDARD.has(name)) usage.set(`limits.${name}`, overhead.get(name)?.add(quantity) ?? quantity);
+    if (!STANDARD.has(name)) continue;
+    // A limit of zero means none, and stays that.
+    const more = quantity.sign === 0 ? undefined : overhead.get(name);
+    usage.set(`limits.${name}`, more?.add(quantity) ?? quantity);
   }
 }
 

@@ -9,14 +9,7 @@
 import { BoundedCache, type Clock } from "@quorate/base";
 import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import type { Resources } from "@quorate/kinds";
-import {
-  hasField,
-  jsonEqual,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  type Quantity,
-} from "@quorate/object";
+import { hasField, jsonEqual, type KubernetesObject, objectIn, objectsIn, Quantity } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
@@ -94,7 +87,7 @@ export class ResourceQuota implements AdmissionPlugin {
     if (isObjectOf(request, "resource.k8s.io", "resourceclaims")) {
       await addExtendedResources(usage, request, this.#objects);
     }
-    if (this.#limits.length > 0 && !jsonEqual(object.spec, request.oldObject?.spec)) {
+    if (this.#limits.length > 0 && addsUsage(request, usage)) {
       requireCovered(request, this.#limits, quotas, { usage, isPod });
     }
     const charges = new Map<string, Resources>();
@@ -140,6 +133,14 @@ function changesUse({ subresource, object, oldObject }: AdmissionRequest): boole
   return (
     hasField(object!.spec, "activeDeadlineSeconds") !== hasField(oldObject.spec, "activeDeadlineSeconds")
   );
+}
+
+/** Other updates need no covering quota: a claim that has lost its quota can still be bound. */
+function addsUsage({ object, oldObject, resource }: AdmissionRequest, usage: Resources): boolean {
+  if (oldObject === undefined) return true;
+  if (jsonEqual(object!.spec, oldObject.spec)) return false;
+  const before = usageOf(oldObject, resource);
+  return [...usage].some(([name, quantity]) => quantity.compare(before.get(name) ?? Quantity.zero) > 0);
 }
 
 /** Throws a 403 if a container does not specify a resource that the quota limits. */
