@@ -132,7 +132,8 @@ export class ObjectReader implements CachedObjects {
       throw badRequest("specifying resource version is not allowed when using continue");
     }
     const token = decodeContinue(options.continue!);
-    const start = listPrefix(selection) + token.start;
+    // Compat: in the tokens of kube-apiserver's watch cache, the key begins with a slash.
+    const start = listPrefix(selection) + token.start.replace(/^\//, "");
     if (token.revision < 0) {
       await this.#reach("");
       return { tree: this.#base.cache.tree, revision: this.#base.feed.revision, start, limit };

@@ -1,4 +1,4 @@
-import { decodeContinue, parseFieldSelector, parseLabelSelector } from "@quorate/object";
+import { decodeContinue, encodeContinue, parseFieldSelector, parseLabelSelector } from "@quorate/object";
 import test from "ava";
 import type { ListResult, ResourceStore, WatchEvent } from "../src/index.ts";
 import { configMap, context, openStores, pod } from "./support/open-stores.ts";
@@ -55,6 +55,16 @@ test("pages go over namespaces, and a limit that is just enough needs no second 
   t.deepEqual([...names(first), ...names(second)], ["a", "b", "c"]);
   const whole = await configMaps.list({ namespace: "", limit: 3 });
   t.is(whole.continue, undefined);
+});
+
+test("a list goes on from a token of kube-apiserver's watch cache, whose key begins with a slash", async (t) => {
+  const { configMaps } = await openStores(t);
+  await fill(configMaps, ["a", "b", "c"]);
+  const { revision } = await configMaps.list({ namespace: "" });
+  const rest = async (namespace: string, start: string) =>
+    names(await configMaps.list({ namespace, continue: encodeContinue({ revision, start }) }));
+  t.deepEqual(await rest("ns", "/a\0"), ["b", "c"]);
+  t.deepEqual(await rest("", "/ns/b\0"), ["c"]);
 });
 
 test("pages whose state the cache has dropped come from the store", async (t) => {
