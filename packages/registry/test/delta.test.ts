@@ -1,8 +1,10 @@
-import { seededRandom } from "@quorate/base";
+import { ManualClock, seededRandom } from "@quorate/base";
 import test from "ava";
 import type { CachedObject } from "../src/cache/cached-object.ts";
 import { Delta, DeltaEncoder } from "../src/cache/delta.ts";
-import { configMap, context, openStores } from "./support/open-stores.ts";
+import { ResourceCache } from "../src/cache/resource-cache.ts";
+import { foreignReader } from "../src/read-foreign.ts";
+import { configMap, context, openStores, schema } from "./support/open-stores.ts";
 
 test("a delta gives back its bytes, and any beginning of them, whatever was edited", (t) => {
   const random = seededRandom(3);
@@ -63,4 +65,22 @@ test("a large cache keeps older objects as deltas of a few bases, and still upda
     asProtobuf,
   );
   t.like(changed.object.decode(), { immutable: true, data: { text: templates[Number(name[3])] } });
+});
+
+test("another server's object stays whole where it is too large for a delta once it is read", (t) => {
+  const readForeign = foreignReader(schema, schema.findResource("", "v1", "configmaps")!);
+  const options = { prefix: "/registry/configmaps/", namespaced: true, readForeign, largeBytes: 0 };
+  const cache = new ResourceCache({ ...options, clock: new ManualClock() });
+  const storedOf = (bytes: number) => {
+    const head = { apiVersion: "v1", kind: "ConfigMap", metadata: {} };
+    const text = "x".repeat(bytes - JSON.stringify({ ...head, data: { text: "" } }).length);
+    return Buffer.from(JSON.stringify({ ...head, data: { text } }));
+  };
+  const read = (key: string) => cache.tree.get(key)!.peekJson().toString();
+  cache.put("ns/a", 2, storedOf(65_000), 0);
+  cache.put("ns/b", 3, storedOf(65_530), 0);
+  const before = [read("ns/a"), read("ns/b")];
+  const later = storedOf(1_100);
+  for (let i = 0; i < 1_024; i++) cache.put("ns/c", 4 + i, later, 0);
+  t.true(read("ns/a") === before[0] && read("ns/b") === before[1]);
 });

@@ -61,7 +61,8 @@ export class DeltaCompressor {
     const slot = this.#writes++ % NEWEST_OBJECTS;
     const oldest = this.#newest[slot];
     this.#newest[slot] = object;
-    if (oldest === undefined) return;
+    // Safety: another server's value has a new length once it has been read.
+    if (oldest === undefined || !fitsDelta(oldest.bytes)) return;
     const { key } = oldest;
     if (tree.get(key) === oldest) this.#compress(oldest, tree.findNear(key, NEIGHBOURS_MAX, hasBase)?.base);
   }
