@@ -1,6 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ManualClock } from "@quorate/base";
 import test from "ava";
+import { CachedObject } from "../src/cache/cached-object.ts";
+import { type IndexValue, UNKNOWN } from "../src/cache/object-index.ts";
 import { type EventPosition, WakeList } from "../src/cache/wake-list.ts";
 
 const changeOf = (key: string) => ({ key, object: undefined, previous: undefined });
@@ -88,4 +90,28 @@ test("who comes to wait while others are woken is woken in the next round", asyn
   t.deepEqual([woken, late], [[1], []]);
   await nextTurn();
   t.deepEqual([woken, late], [[1, 2], [2]]);
+});
+
+test("of the watchers of one label, a change wakes those of its namespace and of all namespaces", async (t) => {
+  const list = new WakeList(new ManualClock());
+  let read: IndexValue = "web";
+  const woken: string[] = [];
+  const wait = (namespace: string | undefined, value: string) => {
+    const waiter = { wake: () => woken.push(`${namespace ?? "all"} ${value}`) };
+    const scope = { namespace, term: { id: "label app", isLabel: true, value, read: () => read } };
+    list.add(waiter, scope);
+    return () => list.remove(waiter, scope);
+  };
+  const wokenBy = async (namespace: string) => {
+    const object = new CachedObject(namespace, "a", 2, Buffer.alloc(0));
+    list.wake({ key: object.key, object, previous: undefined }, at(0));
+    await nextTurn();
+    return woken.splice(0).sort();
+  };
+  for (const namespace of [undefined, "one", "two"]) for (const app of ["web", "db"]) wait(namespace, app);
+  const leave = wait("three", "web");
+  t.deepEqual(await wokenBy("one"), ["all web", "one web"]);
+  read = UNKNOWN;
+  t.deepEqual(await wokenBy("two"), ["all db", "two db", "two web"]);
+  t.deepEqual([leave(), leave()], [true, false]);
 });

@@ -1,7 +1,7 @@
 /**
  * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object, one value of
- * a field or label), so an event only touches those that it may match. They are woken in batches: once per
- * event loop turn, or less often if there are many (see `wake-pace.ts`).
+ * a field or label in one namespace or all), so an event only touches those that it may match. They are woken
+ * in batches: once per event loop turn, or less often if there are many (see `wake-pace.ts`).
  */
 import type { Clock } from "@quorate/base";
 import type { CacheEvent } from "./cache-event.ts";
@@ -31,10 +31,13 @@ export interface Scope {
   readonly term?: IndexTerm;
 }
 
-/** The waiters of one field or label, by value. */
+type Change = Pick<CacheEvent, "key" | "object" | "previous">;
+
+/** The waiters of one field or label. */
 interface TermWaiters {
   readonly read: IndexTerm["read"];
-  readonly byValue: Map<string, Set<Waiter>>;
+  /** By namespace ("" for all), then by value. */
+  readonly byNamespace: Map<string, Map<string, Set<Waiter>>>;
 }
 
 /** The watchers that wait for the next change of a resource. */
@@ -58,8 +61,11 @@ export class WakeList {
     if (scope.key !== undefined) setOf(this.#byKey, scope.key).add(waiter);
     else if (scope.term && this.#files(scope.term)) {
       const { id, read, value } = scope.term;
-      if (!this.#byTerm.has(id)) this.#byTerm.set(id, { read, byValue: new Map() });
-      setOf(this.#byTerm.get(id)!.byValue, value).add(waiter);
+      if (!this.#byTerm.has(id)) this.#byTerm.set(id, { read, byNamespace: new Map() });
+      const { byNamespace } = this.#byTerm.get(id)!;
+      const { namespace = "" } = scope;
+      if (!byNamespace.has(namespace)) byNamespace.set(namespace, new Map());
+      setOf(byNamespace.get(namespace)!, value).add(waiter);
     } else if (scope.namespace) setOf(this.#byNamespace, scope.namespace).add(waiter);
     else this.#all.add(waiter);
   }
@@ -67,9 +73,14 @@ export class WakeList {
   /** Removes a waiter; false if it is not waiting, or is about to be woken. */
   remove(waiter: Waiter, scope: Scope): boolean {
     if (scope.key !== undefined) return drop(this.#byKey, scope.key, waiter);
-    const filed = scope.term && this.#byTerm.get(scope.term.id);
-    if (filed && drop(filed.byValue, scope.term!.value, waiter)) return true;
-    if (scope.namespace) return drop(this.#byNamespace, scope.namespace, waiter);
+    const { namespace = "", term } = scope;
+    const filed = term && this.#byTerm.get(term.id)?.byNamespace;
+    const byValue = filed?.get(namespace);
+    if (byValue && drop(byValue, term!.value, waiter)) {
+      if (byValue.size === 0) filed!.delete(namespace);
+      return true;
+    }
+    if (namespace) return drop(this.#byNamespace, namespace, waiter);
     return this.#all.delete(waiter);
   }
 
@@ -78,23 +89,29 @@ export class WakeList {
   }
 
   /** Wakes the waiters whose scope contains the object before or after the change. */
-  wake(change: Pick<CacheEvent, "key" | "object" | "previous">, position: EventPosition): void {
-    const { key, object, previous } = change;
+  wake(change: Change, position: EventPosition): void {
+    const { key } = change;
     if (this.#all.size > 0) {
       for (const waiter of this.#all) this.#schedule(waiter, position);
       this.#all.clear();
     }
-    if (this.#byNamespace.size > 0) {
-      const slash = key.indexOf("/");
-      this.#wakeSet(this.#byNamespace, slash < 0 ? "" : key.slice(0, slash), position);
-    }
     if (this.#byKey.size > 0) this.#wakeSet(this.#byKey, key, position);
-    if (this.#byTerm.size === 0) return;
-    for (const [id, { read, byValue }] of this.#byTerm) {
-      if (object) this.#wakeValue(byValue, read(object), position);
-      if (previous) this.#wakeValue(byValue, read(previous), position);
-      if (byValue.size === 0) this.#byTerm.delete(id);
+    if (this.#byNamespace.size === 0 && this.#byTerm.size === 0) return;
+    const namespace = key.slice(0, Math.max(0, key.indexOf("/")));
+    this.#wakeSet(this.#byNamespace, namespace, position);
+    for (const [id, waiters] of this.#byTerm) {
+      this.#wakeTerm(waiters, "", change, position);
+      if (namespace !== "") this.#wakeTerm(waiters, namespace, change, position);
+      if (waiters.byNamespace.size === 0) this.#byTerm.delete(id);
     }
+  }
+
+  #wakeTerm(waiters: TermWaiters, namespace: string, change: Change, position: EventPosition): void {
+    const byValue = waiters.byNamespace.get(namespace);
+    if (!byValue) return;
+    if (change.object) this.#wakeValue(byValue, waiters.read(change.object), position);
+    if (change.previous) this.#wakeValue(byValue, waiters.read(change.previous), position);
+    if (byValue.size === 0) waiters.byNamespace.delete(namespace);
   }
 
   #wakeValue(byValue: Map<string, Set<Waiter>>, value: IndexValue, position: EventPosition): void {
