@@ -223,6 +223,20 @@ test("a watcher that does not read costs the others nothing and misses nothing",
   other.close();
 });
 
+test("a watch from a list's revision may still carry that list's continue token", async (t: Context) => {
+  const { admin } = t.context;
+  for (const name of ["paged-a", "paged-b"]) await admin.post(CONFIG_MAPS, labelled(name, "paged"));
+  const { metadata } = (await admin.get(`${CONFIG_MAPS}?limit=1`)).json;
+  const token = `&continue=${metadata.continue}`;
+  await admin.post(CONFIG_MAPS, labelled("paged-c", "paged"));
+  const watch = admin.watch(selecting("paged", `&resourceVersion=${metadata.resourceVersion}${token}`));
+  t.like((await take(watch, 1))[0], { type: "ADDED", object: { metadata: { name: "paged-c" } } });
+  await end(watch);
+  const { status, json } = await admin.get(`${CONFIG_MAPS}?watch=1${token}`);
+  t.is(status, 422);
+  t.regex(json.message, /forbidden when continue is provided/);
+});
+
 test("a list, watch or deletion of a shard has the objects whose UID hashes into it", async (t: Context) => {
   const { admin } = t.context;
   const fnv = (text: string) =>

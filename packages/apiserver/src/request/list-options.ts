@@ -61,11 +61,7 @@ export function parseListOptions(
         ),
       );
     }
-    if (next !== "") {
-      errors.push(
-        forbidden("resourceVersionMatch", "resourceVersionMatch is forbidden when continue is provided"),
-      );
-    }
+    if (next !== "") errors.push(matchWithContinue());
     if (!MATCHES.includes(match)) errors.push(notSupported("resourceVersionMatch", match, MATCHES));
     if (match === "Exact" && resourceVersion === "0") {
       errors.push(
@@ -131,7 +127,12 @@ export function parseWatchOptions(
   if (match !== "" && match !== "NotOlderThan") {
     errors.push(notSupported("resourceVersionMatch", match, ["NotOlderThan"]));
   }
-  if (query.text1("continue") !== "") errors.push(forbidden("continue", "continue is forbidden for watch"));
+  // Compat: clients reuse the options of a list's last page for the watch from its revision. kube-apiserver
+  // ignores the token there, and rejects it only with a match, which a watch from now has by default.
+  const isFromNow = (selection.resourceVersion ?? "0") === "0" && sendInitialEvents === undefined;
+  if (query.text1("continue") !== "" && (match !== "" || (isFromNow && gates.isEnabled("WatchList")))) {
+    errors.push(matchWithContinue());
+  }
   reject(errors);
   return {
     options: {
@@ -244,6 +245,10 @@ function checkResourceVersion(text: string): void {
   if (/^[0-9]{1,19}$/.test(text)) return;
   const why = `strconv.ParseUint: parsing ${goQuote(text)}: invalid syntax`;
   throw badRequest(`invalid resource version: resourceVersion: Invalid value: ${goQuote(text)}: ${why}`);
+}
+
+function matchWithContinue(): FieldError {
+  return forbidden("resourceVersionMatch", "resourceVersionMatch is forbidden when continue is provided");
 }
 
 function reject(errors: readonly FieldError[]): void {
