@@ -25,9 +25,9 @@ export class SendQueue {
     this.#length += bytes.length;
   }
 
-  /** Whether the owner is to wait. */
+  /** Whether the owner is to wait. Only `unblock` ends that, since another of its writers may be waiting. */
   block(): boolean {
-    this.isBlocked = this.#length > HIGH_BYTES;
+    this.isBlocked ||= this.#length > HIGH_BYTES;
     return this.isBlocked;
   }
 

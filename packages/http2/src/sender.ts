@@ -103,7 +103,11 @@ export class Sender<Stream extends SendingStream> {
     while (this.#waiting.size > 0 && this.#window > 0 && !this.#out.isFull) {
       let isStuck = true;
       for (const stream of [...this.#waiting]) {
-        if (stream.queuedBytes > 0 && this.#sendPart(stream)) isStuck = false;
+        if (stream.queuedBytes > 0 && this.#sendPart(stream)) {
+          isStuck = false;
+          // It waits again behind the others: the window or the socket may not last for a whole round.
+          this.#waiting.delete(stream);
+        }
         this.#settle(stream);
       }
       if (isStuck) return;
