@@ -14,17 +14,29 @@ test("scalars are what they are to Go, keys too", (t) => {
   t.is(JSON.stringify(read("on: a\n1.0:\n__proto__: {}")), '{"1":null,"true":"a","__proto__":{}}');
 });
 
+test("digits with a base prefix that no 64-bit integer holds stay a text, as hashes and addresses do", (t) => {
+  const texts = [`0x${"5e".repeat(20)}`, "0x10000000000000000", "-0x8000000000000001", `0b${"1".repeat(65)}`];
+  t.deepEqual(read(`[${texts}]`), texts);
+  t.deepEqual(read("[0xffffffffffffffff, 0x7fffffffffffffff]"), [2 ** 64, 2n ** 63n - 1n]);
+});
+
 test("texts that look like other values come back from our own YAML", (t) => {
   const value = { "<<": ["y", "", "~", "0644", "0o17", "0X1F", "09", "1e3", "-_1", "a\n b\n"] };
   t.deepEqual(read(yamlText(value)), value);
   t.is(yamlText({ a: "b\n\n" }), "a: |+\n  b\n\n");
 });
 
-test("aliases are copies, as many as people write, and merged keys yield to a map's own", (t) => {
+test("aliases are copies, as many as people write", (t) => {
   const { all } = read(`one: &a {x: 1}\nall: [${"*a,".repeat(5_000)}]`) as { all: object[] };
   t.is(new Set(all).size, 5_000);
-  const [merged] = yamlDocuments("- &a {x: 1, z: 1}\n- {x: 3, <<: [*a, {z: 2, w: 2}]}");
-  t.deepEqual(merged, { value: JSON.parse('[{"x": 1, "z": 1}, {"x": 3, "z": 1, "w": 2}]'), repeated: [] });
+});
+
+test("a merge overrides the keys before it and yields to those after it, as in Go", (t) => {
+  const [merged] = yamlDocuments("- &a {x: 1, z: 1}\n- {x: 3, <<: [*a, {z: 2, w: 2, v: 2}], w: 3}");
+  t.deepEqual(merged, { value: JSON.parse('[{"x":1,"z":1}, {"x":1,"z":1,"w":3,"v":2}]'), repeated: [] });
+  t.deepEqual(read("<<: {x: 1}\n<<: {x: 2}"), { x: 2 });
+  t.throws(() => yamlValues("<<: {x: 1}\nx: 2\nx: 3"), { message: /"x".* line 3/ });
+  t.throws(() => yamlValues("x: 1\n<<: {x: 2}\nx: 3"), { message: /"x".* line 3/ });
 });
 
 test("what would grow without end is rejected with its place, and without the text", (t) => {

@@ -156,7 +156,8 @@ class DocumentReader {
 
   #map(depth: number): JsonObject {
     const map: JsonObject = {};
-    const merged: JsonValue[] = [];
+    /** The keys that only a merge has set: to set one of them is no repetition. */
+    let merged: Set<string> | undefined;
     while (!this.#ends()) {
       const node = this.#peek();
       const read = this.#value(depth, true);
@@ -164,23 +165,24 @@ class DocumentReader {
       // Compat: a key is resolved like a value and then written as a string: `on` is "true", `0x10` is "16".
       const key = String(read);
       if (key === MERGE_KEY && node.type === EVENT_ID.SCALAR && node.style === SCALAR_STYLE.PLAIN) {
-        merged.push(this.#value(depth));
+        merged ??= new Set();
+        this.#merge(map, [this.#value(depth)].flat(), merged);
         continue;
       }
-      if (Object.hasOwn(map, key)) this.#noteRepeated(key);
+      if (Object.hasOwn(map, key) && !merged?.delete(key)) this.#noteRepeated(key);
       setOwn(map, key, this.#value(depth));
     }
-    if (merged.length > 0) this.#merge(map, merged.flat());
     return map;
   }
 
-  /** The map's own keys win, then those of the earlier source. */
-  #merge(map: JsonObject, sources: readonly JsonValue[]): void {
-    for (const source of sources) {
+  /** Compat: in Go, and so in kubectl, a merge overrides the keys before it. The earlier source wins. */
+  #merge(map: JsonObject, sources: readonly JsonValue[], merged: Set<string>): void {
+    for (const source of sources.toReversed()) {
       if (!isObject(source)) this.#fail(`${MERGE_KEY} takes a map or a list of maps`);
       for (const key in source) {
         this.#weigh(0);
-        if (!Object.hasOwn(map, key)) setOwn(map, key, source[key]!);
+        if (!Object.hasOwn(map, key)) merged.add(key);
+        setOwn(map, key, source[key]!);
       }
     }
   }

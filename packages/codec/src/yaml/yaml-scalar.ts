@@ -7,6 +7,7 @@ const FALSE = /^(?:[nN]|[nN]o|NO|[fF]alse|FALSE|[oO]ff|OFF)$/;
 const NUMBER_START = /^[-+.\d]/;
 const OCTAL = /^0[0-7]+$/;
 const UNSIGNED = /^(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
+const BASE_PREFIX = /^0[xob]/i;
 const FLOAT = /^\d*[.e]/i;
 const NUMBER_1_2 = /^(?:0x[\da-fA-F]+|0o[0-7]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/;
 
@@ -21,6 +22,11 @@ export function yamlScalar(text: string): JsonValue {
   const amount = OCTAL.test(digits) ? Number.parseInt(digits, 8) : Number(digits);
   if (!Number.isFinite(amount)) return text;
   const isNegative = text.startsWith("-");
+  // Compat: Go has no floats with such a prefix, so a long hash or address stays as it was written.
+  if (amount >= 2 ** 63 && BASE_PREFIX.test(digits)) {
+    const max = isNegative ? 2n ** 63n : 2n ** (text.startsWith("+") ? 63n : 64n) - 1n;
+    if (BigInt(digits) > max) return text;
+  }
   if (amount <= Number.MAX_SAFE_INTEGER || amount > 2 ** 63 || FLOAT.test(digits)) {
     return jsonDouble(isNegative ? 0 - amount : amount);
   }
