@@ -39,7 +39,8 @@ test("what others write is read: texts, tags, short floats, pieces without a len
   t.throws(() => read("8201"), { message: "cbor: unexpected end of data" });
   t.throws(() => read("0101"), { message: "cbor: 1 bytes of extraneous data" });
   t.throws(() => read("f97e00"), { message: /^cbor: NaN/ });
-  t.throws(() => read("81".repeat(100)), { message: "cbor: exceeded max nested level 64" });
+  t.notThrows(() => read(`${"81".repeat(1_000)}00`), "as deep as JSON may be");
+  t.throws(() => read("81".repeat(2_000)), { message: "cbor: exceeded max nested level 1000" });
 });
 
 test("a client may write and read in CBOR", async (t) => {

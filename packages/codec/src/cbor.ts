@@ -29,8 +29,8 @@ const EIGHT_BYTES = 27;
 const INDEFINITE = 31;
 /** The tag for an expected conversion to base64. */
 const BASE64_LATER = 22;
-/** Bound: the nesting depth of a document, as in kube-apiserver. */
-const DEPTH_MAX = 64;
+/** Bound: the same nesting depth as for JSON. */
+const DEPTH_MAX = 1_000;
 
 /** The document without the tag that begins it. */
 export function encodeCbor(value: JsonValue): Buffer {
