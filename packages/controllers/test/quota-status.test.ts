@@ -12,12 +12,12 @@ function quotaOf(name: string, spec: JsonObject): KubernetesObject {
   return { kind: "ResourceQuota", apiVersion: "v1", metadata: { name, namespace: NAMESPACE }, spec };
 }
 
-function createPod(plane: ControlPlane, name: string, cpu: string): Promise<StoredObject> {
+function createPod(plane: ControlPlane, name: string, cpu: string, nodeName = ""): Promise<StoredObject> {
   return plane.create("", "pods", {
     kind: "Pod",
     apiVersion: "v1",
     metadata: { name, namespace: NAMESPACE },
-    spec: { containers: [{ name: "main", image: "main", resources: { requests: { cpu } } }] },
+    spec: { nodeName, containers: [{ name: "main", image: "main", resources: { requests: { cpu } } }] },
   });
 }
 
@@ -56,6 +56,19 @@ test("usage follows pods that are created, finish and are deleted", async (t) =>
   await untilUsed("all", { cpu: "1500m", pods: "2", "count/pods": "3" });
   await plane.store("", "pods").delete(NAMESPACE, "b", {}, serverContext(plane.clock, NAMESPACE));
   await untilUsed("all", { cpu: "500m", pods: "1", "count/pods": "2" });
+});
+
+test("a pod that is stuck in Terminating is released one grace period after its deletion time", async (t) => {
+  const { plane, untilUsed } = await startedPlane(t);
+  for (const [name, gracePeriodSeconds] of Object.entries({ stuck: 60, stopping: 100 })) {
+    await createPod(plane, name, "1", "node");
+    const context = serverContext(plane.clock, NAMESPACE);
+    await plane.store("", "pods").delete(NAMESPACE, name, { gracePeriodSeconds }, context);
+  }
+  plane.clock.wallMs = () => Date.now() + 130_000;
+  const hard = { cpu: "10", pods: "10", "count/pods": "10" };
+  await plane.create("", "resourcequotas", quotaOf("all", { hard }));
+  await untilUsed("all", { cpu: "1", pods: "1", "count/pods": "2" });
 });
 
 test("a pod that changes its scope moves between quotas", async (t) => {

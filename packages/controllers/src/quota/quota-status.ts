@@ -14,9 +14,9 @@ import type { ResourceTable } from "@quorate/schema";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { countedResources, qualifiedName } from "./counted-resources.ts";
-import { type UsageMeter, usageMeter } from "./usage-meter.ts";
+import { resourcesAt, type UsageMeter, usageMeter } from "./usage-meter.ts";
 
-/** As --resource-quota-sync-period. It releases the charges of writes that failed after admission. */
+/** As --resource-quota-sync-period. It releases the charges of failed writes, and of stuck pods. */
 const RESYNC_MS = 300_000;
 /** While a quota names a resource that is not served. */
 const RECHECK_MS = 10_000;
@@ -190,7 +190,7 @@ export class QuotaStatus implements Controller {
     tracked: TrackedQuota,
     resources: ReadonlySet<ResourceTable>,
   ): Promise<Resources> {
-    const { stores } = this.#context;
+    const { stores, clock } = this.#context;
     const { namespace = "" } = quota.metadata;
     const meterOf = (one: ResourceTable) => tracked.counted.get(qualifiedName(one)) ?? usageMeter(quota, one);
     tracked.counted = new Map([...resources].map((one) => [qualifiedName(one), meterOf(one)]));
@@ -202,7 +202,7 @@ export class QuotaStatus implements Controller {
       const measure = tracked.counted.get(qualifiedName(resource))!;
       const isClaims = qualifiedName(resource) === "resourceclaims.resource.k8s.io";
       for await (const item of timeSliced(items)) {
-        let usage = measure(item).resources;
+        let usage = resourcesAt(measure(item), clock.wallMs());
         if (isClaims && usage.size > 0) {
           usage = new Map(usage);
           await addExtendedResources(usage, { object: item.decode(), namespace }, new ObjectLookup(stores));

@@ -17,6 +17,8 @@ export interface Usage {
   readonly resources: Resources;
   /** Equal for equal usages. */
   readonly text: string;
+  /** Of a terminating pod: from this wall time on it counts only in `count/pods`. */
+  readonly releasedAtMs?: number;
 }
 
 /** Measures the objects of one resource. */
@@ -31,9 +33,17 @@ export function usageMeter(quota: KubernetesObject, resource: ResourceTable): Us
     const text = [...resources].join();
     const usage = shared.get(text) ?? { resources, text };
     shared.set(text, usage);
-    return usage;
+    const { deletionTimestamp, deletionGracePeriodSeconds: grace } = object.metadata;
+    if (name !== "pods" || deletionTimestamp === undefined || grace === undefined) return usage;
+    return { ...usage, releasedAtMs: Date.parse(deletionTimestamp) + 1000 * Number(grace) };
   };
   if (MEASURED.has(name)) return perRevision((stored) => measure(stored.decodeSparsely()));
   const ofEach = measure({ metadata: {} } as KubernetesObject);
   return () => ofEach;
+}
+
+/** Compat: a pod that is stuck in Terminating, as on a lost node, leaves its quota to its replacement. */
+export function resourcesAt({ resources, releasedAtMs }: Usage, wallMs: number): Resources {
+  if (releasedAtMs === undefined || wallMs <= releasedAtMs) return resources;
+  return new Map([...resources].filter(([name]) => name === "count/pods"));
 }
