@@ -22,3 +22,4 @@ export { StepScheduler } from "./step-scheduler.ts";
 export { finishSteps, type Steps } from "./steps.ts";
 export { textOfFile } from "./text-of-file.ts";
 export { trustIntermediates } from "./trust-intermediates.ts";
+export { untilDrained } from "./until-drained.ts";

@@ -4,7 +4,7 @@
  */
 import type { OutgoingHttpHeaders } from "node:http";
 import { constants, createGzip, type Gzip } from "node:zlib";
-import { guardStream } from "@quorate/base";
+import { guardStream, untilDrained } from "@quorate/base";
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import { bulkLane } from "./bulk-lane.ts";
@@ -62,7 +62,7 @@ async function pump(
     if (sink.destroyed) return;
     exchange.bytesSent += chunk.length;
     if (!target.write(chunk, (error) => error ?? giveBlocks([chunk]))) {
-      await untilReady(exchange.ticket, drained(target, sink));
+      await untilReady(exchange.ticket, untilDrained(target, sink));
     }
   }
   if (!sink.destroyed) target.end();
@@ -81,14 +81,3 @@ function gzipInto(sink: ResponseSink): Gzip {
 }
 
 /** Resolves when `target` has drained, or the client has gone. */
-function drained(target: ResponseSink | Gzip, sink: ResponseSink): Promise<void> {
-  return new Promise((resolve) => {
-    const done = () => {
-      target.off("drain", done);
-      sink.off("close", done);
-      resolve();
-    };
-    target.on("drain", done);
-    sink.on("close", done);
-  });
-}

@@ -24,7 +24,7 @@ export interface HttpResponse {
   end(body?: string | Buffer): unknown;
   destroy(): unknown;
   on(event: "close" | "drain", listener: () => void): unknown;
-  once(event: "close" | "drain", listener: () => void): unknown;
+  off(event: "close" | "drain", listener: () => void): unknown;
 }
 
 /** Handles one request. */

@@ -1,4 +1,5 @@
 /** Writes the responses of one call of the gateway as JSON, in their order; a large one takes many turns. */
+import { untilDrained } from "@quorate/base";
 import { inTurns } from "../rpc/in-turns.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
@@ -61,10 +62,7 @@ export class JsonResponses {
     await this.written();
     const response = this.#response;
     if (response.destroyed || !response.writableNeedDrain) return;
-    await new Promise<void>((resolve) => {
-      response.once("drain", resolve);
-      response.once("close", resolve);
-    });
+    await untilDrained(response, response);
   }
 
   #textOf(message: object): string {

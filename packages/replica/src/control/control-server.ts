@@ -4,7 +4,7 @@
  * precede its response, with backpressure.
  */
 import type { Socket } from "node:net";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, messageOf, untilDrained } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
 import { encodeFrame, FRAME } from "../peers/peer-frame.ts";
 import type { ControlResponse } from "../peers/peer-transport.ts";
@@ -49,15 +49,6 @@ export class ControlServer {
   async #write(frame: Buffer): Promise<void> {
     const socket = this.#socket;
     if (socket.destroyed) throw new CodedError("UNAVAILABLE", "the connection was closed");
-    if (socket.write(frame)) return;
-    await new Promise<void>((resolve) => {
-      const done = (): void => {
-        socket.off("drain", done);
-        socket.off("close", done);
-        resolve();
-      };
-      socket.once("drain", done);
-      socket.once("close", done);
-    });
+    if (!socket.write(frame)) await untilDrained(socket, socket);
   }
 }
