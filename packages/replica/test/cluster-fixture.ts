@@ -37,6 +37,7 @@ export type MemberOverrides = Partial<
     | "autoCompaction"
     | "publishRevision"
     | "clientUrls"
+    | "forceNewCluster"
   >
 >;
 

@@ -5,6 +5,7 @@
 import type { StateStorage, Store, StoreOptions } from "@quorate/mvcc";
 import {
   type DurableLog,
+  decodeConfChange,
   type HardState,
   type LogPoint,
   type MemberId,
@@ -27,9 +28,11 @@ export interface RecoverOptions {
   readonly state: StateStorage;
   readonly loaded?: LoadedState;
   readonly id: MemberId;
+  readonly peerUrls: readonly string[];
   /** The other members are permanently lost: continue as a single-member cluster with the whole log. */
   readonly forceNewCluster?: boolean;
   readonly trim?: LogTrimmerOptions;
+  readonly note?: (line: string) => void;
 }
 
 /** A consistent log and state. */
@@ -53,7 +56,11 @@ export async function recoverReplica(
     membership = options.bootstrap ? MemberBook.initial(options.bootstrap) : new MemberBook();
     if (options.bootstrap) log = await bootstrap(options, membership, store);
   }
-  if (options.forceNewCluster) return goOnAlone(options, log, { store, membership, disk });
+  if (options.forceNewCluster) {
+    if (loaded.membership) return goOnAlone(options, log, { store, membership, disk });
+    // Compat: as in etcd. A member that joins with the recovered member's flags must not begin a cluster.
+    options.note?.("--force-new-cluster is ignored, since this member has no data: remove the flag");
+  }
   const lastIndex = log.entries.at(-1)?.index ?? log.start.index;
   const raftLog = newRaftLog(options.log, log.start, membership);
   raftLog.append(log.entries);
@@ -77,17 +84,26 @@ async function goOnAlone(
   log: RecoveredLog,
   { store, membership, disk }: AppliedState,
 ): Promise<RecoveredReplica> {
+  const { id, peerUrls } = options;
+  // Safety: a member that is not recorded as removed could come back, and its log would replace this one.
+  const changed = log.entries
+    .filter(({ type, index }) => type === "conf" && index > store.appliedIndex)
+    .flatMap(({ data }) => decodeConfChange(data).steps.map(({ member }) => member));
+  const others = [...new Set([...membership.ids(), ...changed])].filter((other) => other !== id);
   replayEntries(store, log.entries);
-  const own = membership.find(options.id);
-  const alone = MemberBook.initial([
-    own ?? { id: options.id, name: "", peerUrls: [], clientUrls: [] },
-  ]).removing(membership);
+  const own = membership.find(id) ?? { id, name: "", peerUrls, clientUrls: [] };
+  const alone = MemberBook.initial([own]).removing([...membership.removed(), ...others]);
   const { term: lastTerm, index: lastIndex } = log.entries.at(-1) ?? log.start;
   const point = { index: lastIndex, term: lastTerm };
   // Safety: the state first. Where the log still has its entries, all of this is simply done again.
   await disk.write(store.takeBatch([alone.takeWrite()!]).writes, { sync: true });
   const hardState = { term: log.hardState.term, vote: log.hardState.vote, commit: lastIndex };
   await options.log.append({ reset: point, entries: [], hardState });
+  const ids = others.map((other) => other.toString(16)).join(", ");
+  options.note?.(
+    `--force-new-cluster ${ids ? `removed the members ${ids}` : "found no other member"}: ` +
+      "remove the flag, or the next start removes all members that were added since",
+  );
   const raftLog = newRaftLog(options.log, point, alone);
   return { hardState, raftLog, state: { store, membership: alone, disk } };
 }

@@ -67,11 +67,9 @@ export class MemberBook {
     return membership;
   }
 
-  /** Counts all members of `before` that are not here as removed. */
-  removing(before: MemberBook): this {
-    for (const id of [...before.#removed, ...before.#members.keys()]) {
-      if (!this.#members.has(id)) this.#removed.add(id);
-    }
+  /** Counts those of `ids` that are not members as removed. */
+  removing(ids: readonly MemberId[]): this {
+    for (const id of ids) if (!this.#members.has(id)) this.#removed.add(id);
     return this;
   }
 
