@@ -1,5 +1,7 @@
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { SystemClock, systemRandom } from "@quorate/base";
+import { SocketPeerTransport } from "@quorate/replica";
 import { type StartReplicaOptions, startReplica } from "@quorate/store-server/start-replica";
 import test from "ava";
 import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
@@ -166,4 +168,32 @@ test("a member that lost its data directory does not begin again under its old i
   t.is((await fresh.kv.range({ key: bytes("k") })).count, 1);
   await fresh.stop();
   t.is((await started(t, lost)).id, fresh.id);
+});
+
+test("a replaced first member that starts empty with its old flags stops when the others call", async (t) => {
+  const [settings] = await memberSettings(t, 1);
+  const { clusterId, exited } = await started(t, settings!);
+  const ports = { clock: new SystemClock(), random: systemRandom() };
+  const survivor = await SocketPeerTransport.listen({
+    self: 2n,
+    clusterId,
+    listen: [],
+    tls: undefined,
+    ...ports,
+  });
+  t.teardown(() => survivor.close());
+  survivor.setPeers([{ id: 4n, urls: peerUrlsOf(settings!) }]);
+  const exit = await exited;
+  t.like(exit, { code: "MEMBER_MISMATCH" });
+  t.regex(exit!.message, /second cluster.*--initial-cluster-state existing/);
+});
+
+test("a member that is restarted with another peer URL says how to tell the cluster", async (t) => {
+  const [settings, other] = await memberSettings(t, 2);
+  const [before, after] = peerUrlsOf(other!);
+  await (await started(t, { ...settings!, initialCluster: `m1=${before}` })).stop();
+  const { promise, resolve } = Promise.withResolvers<string>();
+  const note = (line: string) => void (line.includes("member update") && resolve(line));
+  await started(t, { ...settings!, initialCluster: `m1=${after}`, note });
+  t.regex(await promise, new RegExp(`${before}.*${after}`));
 });

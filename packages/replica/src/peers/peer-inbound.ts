@@ -148,6 +148,7 @@ export class PeerInbound {
       const [code, reason] = refusal;
       this.#options.note(`refused member ${hello.from.toString(16)}: ${reason}`);
       this.#socket.end(encodeRejection(code, reason));
+      if (code === "MEMBER_MISMATCH") this.#options.handlers.misdirected?.(hello.from, hello.to);
       return;
     }
     this.#hello = hello;

@@ -87,6 +87,8 @@ export interface PeerHandlers {
   isRemoved(member: MemberId): boolean;
   /** Whether the member was known with another data directory: its connections are rejected. */
   isReplaced?(member: MemberId, directoryId: bigint): boolean;
+  /** A member of a cluster with this one's ID looks for the member `to` here, and was rejected. */
+  misdirected?(from: MemberId, to: MemberId): void;
   /** Handles an admin call; absent if none are served. */
   control?(request: unknown): Promise<ControlResponse>;
   /** A peer has permanently rejected this member. */

@@ -27,6 +27,7 @@ import { identifyMember, type MemberIdentity } from "./member-identity.ts";
 import { openDirectory } from "./open-directory.ts";
 import { openState, withRestartAdvice } from "./open-state.ts";
 import { PeerListeners } from "./peer-listeners.ts";
+import { notePeerUrlChange } from "./peer-url-change.ts";
 import { PeersFile } from "./peers-file.ts";
 import type { OpenReplica } from "./replica-control.ts";
 import type { ReplicaSettings } from "./replica-settings.ts";
@@ -187,7 +188,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
         dataDir: directory.path,
         logWrittenAt,
         peerTls: () => transport.tls,
-        needsNewTimeline: settings.forceNewCluster === true,
+        needsNewTimeline: settings.forceNewCluster === true && hasData,
       }));
     const listenUrls = settings.listenPeerUrls ?? plan.peerUrls;
     const listeners = pki?.reachableUrl ? new PeerListeners(transport, listenUrls, hooks.note) : undefined;
@@ -244,7 +245,8 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
         await directory.close();
       },
     };
-    listeners?.follow(replica);
+    if (listeners) listeners.follow(replica);
+    else void notePeerUrlChange(replica);
     return opened;
   } catch (error) {
     for (const close of closers) await close().catch(() => {});

@@ -175,13 +175,16 @@ async function clusterOf(
   return { initialCluster: found, initialClusterToken: discovery.token };
 }
 
+/** The replica's messages that call for an operator. */
+const WARNINGS = /^refused member|--quota-backend-bytes|--force-new-cluster|quorate member update/;
+
 /** Logs a message of the replica. */
 function logNote(line: string, log: StoreLog): void {
   const caller = "quorate/replica";
   // Compat: etcd's log message for rejected peers, which operators search for.
   if (line.startsWith("a peer connection"))
     log.warn("rejected connection on peer endpoint", { caller, error: line });
-  else if (line.includes("--quota-backend-bytes")) log.warn(line, { caller });
+  else if (WARNINGS.test(line)) log.warn(line, { caller });
   else log.info(line, { caller });
 }
 

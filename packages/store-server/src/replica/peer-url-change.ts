@@ -1,0 +1,28 @@
+/**
+ * Flags don't change where the other members reach a member that has data; only the membership does. A start
+ * with other peer URLs says so.
+ */
+import { hasCode } from "@quorate/base";
+import type { Replica } from "@quorate/replica";
+
+/** Logs a line if the membership has other peer URLs for the member than its options. Never rejects. */
+export async function notePeerUrlChange(replica: Replica): Promise<void> {
+  const given = textOf(replica.options.peerUrls);
+  const findOther = (): string | undefined => {
+    const own = replica.state.membership.find(replica.id);
+    return own && textOf(own.peerUrls) !== given ? textOf(own.peerUrls) : undefined;
+  };
+  if (findOther() === undefined) return;
+  // They may have been updated while it was down. If not, the leader may be unable to reach it at all.
+  const error = await replica.barrier().catch((error: unknown) => error);
+  const known = findOther();
+  if (known === undefined || hasCode(error, "STOPPED")) return;
+  replica.note(
+    `the cluster has the peer URLs ${known} for this member, not ${given} of its flags: ` +
+      `to change them run "quorate member update ${replica.options.name} --new-peer-urls ${given}"`,
+  );
+}
+
+function textOf(urls: readonly string[]): string {
+  return [...urls].sort().join();
+}
