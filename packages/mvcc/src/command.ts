@@ -68,3 +68,13 @@ export type CommandResponse =
       readonly id: LeaseId;
       readonly ttlSeconds: number;
     };
+
+/** The commands that are rejected under the CORRUPT alarm. */
+export const REJECTED_WHEN_CORRUPT = new Set([
+  "put",
+  "delete-range",
+  "txn",
+  "compact",
+  "lease-grant",
+  "lease-revoke",
+]);

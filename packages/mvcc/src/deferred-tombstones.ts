@@ -4,7 +4,7 @@
  * that is read earlier is made on demand.
  *
  * Safety: they reach the disk in one batch with the applied index of their entry, or not at all. No
- * compaction may take keys out of the index or the revision log before.
+ * compaction may take their keys out of the index or the revision log before.
  */
 import { bytesOf } from "./byte-text.ts";
 import type { StoreWrite } from "./ordered-store.ts";
@@ -26,6 +26,11 @@ export class DeferredTombstones {
 
   get isEmpty(): boolean {
     return this.#unwritten.size === 0;
+  }
+
+  /** The revision of the oldest; infinite if there is none. */
+  get firstRevision(): number {
+    return this.#unwritten.keys().next().value ?? Number.POSITIVE_INFINITY;
   }
 
   get hasUntaken(): boolean {

@@ -50,6 +50,8 @@ interface FrozenOptions {
   /** Whether all that is compacted is dropped. */
   readonly isSettled: boolean;
   readonly pin: (ended: () => void) => () => void;
+  /** Aborted when nobody waits for the copy any more. */
+  readonly signal: AbortSignal | undefined;
 }
 
 /** The history as of the moment it was made; each walk of `pages` shows the same. */
@@ -61,6 +63,7 @@ export class FrozenHistory {
   readonly #unsettled: number;
   readonly #compactRevision: number;
   readonly #unpin: () => void;
+  readonly #signal: AbortSignal | undefined;
   readonly #point: StatePoint;
   readonly #sums: StateSums;
   /** Safety: requested in the same turn as the digest, since these records are overwritten. */
@@ -73,7 +76,8 @@ export class FrozenHistory {
   #filesChecked: Promise<void> | undefined;
   #isEnded = false;
 
-  constructor(store: StoreState, disk: OrderedStore, { isSettled, pin, sums }: FrozenOptions) {
+  constructor(store: StoreState, disk: OrderedStore, { isSettled, pin, sums, signal }: FrozenOptions) {
+    this.#signal = signal;
     this.#point = { index: store.appliedIndex, term: store.appliedTerm };
     this.#sums = {
       revisions: new RecordSum(isSettled ? sums.revisions : undefined),
@@ -93,7 +97,8 @@ export class FrozenHistory {
 
   /**
    * Pages in the order of revisions, none of them empty; `transient` as for `OrderedStore.pages`. Rejects
-   * with SNAPSHOT_BROKEN once it was aborted, and at the latest after the last page with STATE_DAMAGED.
+   * with SNAPSHOT_BROKEN once it was aborted for space, with the signal's reason, and at the latest after the
+   * last page with STATE_DAMAGED.
    */
   async *pages(pageSize = PAGE_SIZE, { transient = false } = {}): AsyncGenerator<readonly RecordBytes[]> {
     const end = revisionKey(this.revision + 1, 0);
@@ -101,6 +106,7 @@ export class FrozenHistory {
     const read = new RecordSum();
     await this.#checkFiles();
     for (;;) {
+      this.#signal?.throwIfAborted();
       let last: Uint8Array | undefined;
       for await (const page of this.#disk.pages({ start, end }, pageSize, { once: true, transient })) {
         if (this.#isEnded) throw new CodedError("SNAPSHOT_BROKEN", NO_ROOM);
@@ -147,6 +153,7 @@ export class FrozenHistory {
   }
 
   async #checkFiles(): Promise<void> {
+    this.#signal?.throwIfAborted();
     this.#filesChecked ??= this.#disk.checkFiles?.();
     await this.#filesChecked;
   }

@@ -9,7 +9,7 @@
 import { ETCD_DEFAULTS, finishSteps, type Steps } from "@quorate/base";
 import { type ApplyContext, type ApplyResult, refusalOf } from "./apply-result.ts";
 import { AuthStore } from "./auth-store.ts";
-import type { Command, CommandResponse, PlainCommand } from "./command.ts";
+import { type Command, type CommandResponse, type PlainCommand, REJECTED_WHEN_CORRUPT } from "./command.ts";
 import { CommandPermission } from "./command-permission.ts";
 import { Compaction } from "./compaction.ts";
 import { DeferredTombstones } from "./deferred-tombstones.ts";
@@ -53,14 +53,8 @@ export interface StoreBatch {
 
 /** The share of the quota below which its alarm is cleared. */
 const QUOTA_RELIEF = 0.95;
-const REJECTED_WHEN_CORRUPT = new Set([
-  "put",
-  "delete-range",
-  "txn",
-  "compact",
-  "lease-grant",
-  "lease-revoke",
-]);
+/** Bound: a compaction adds to the batch of a large delete up to this size, since one turn takes it all. */
+const HELD_WRITES_MAX = 20_000;
 const REVISION_KEY = metaKey("revision");
 
 /** One member's copy of the key space. */
@@ -254,7 +248,7 @@ export class Store implements StoreState {
   /** The ordered store shows the batch that was taken at `revision`. */
   deferredWritten(revision: Revision): void {
     this.#tombstones.written(revision);
-    if (this.#tombstones.isEmpty) this.#history.trim(this.#compactRevision);
+    this.#history.trim(Math.min(this.#compactRevision, this.#tombstones.firstRevision));
   }
 
   /**
@@ -301,7 +295,7 @@ export class Store implements StoreState {
 
   /** Removes up to `keysMax` keys' worth of compacted history; true if work is left. */
   pumpCompaction(keysMax = 1_000): boolean {
-    if (!this.#compaction.isRunning || this.isAheadOfDisk) return this.#compaction.isRunning;
+    if (!this.canCompact) return this.isCompacting;
     const more = this.#compaction.pump(keysMax);
     if (!more) this.#put(metaKey("compaction-done"), numberBytes(this.#compaction.revision));
     return more;
@@ -309,6 +303,14 @@ export class Store implements StoreState {
 
   get isCompacting(): boolean {
     return this.#compaction.isRunning;
+  }
+
+  /** Whether `pumpCompaction` can go on now: it drops nothing that is newer than its revision. */
+  get canCompact(): boolean {
+    if (!this.isCompacting || this.isApplying) return false;
+    if (this.#tombstones.isEmpty) return true;
+    const isOlder = this.#compaction.revision < this.#tombstones.firstRevision;
+    return isOlder && this.#pending.length < HELD_WRITES_MAX;
   }
 
   /** Keys that have any history. */
@@ -330,11 +332,12 @@ export class Store implements StoreState {
   }
 
   /** The history as it is now, to be read in pages while the store keeps running. The caller releases it. */
-  freeze(): FrozenHistory {
+  freeze(signal?: AbortSignal): FrozenHistory {
     if (this.isAheadOfDisk) throw kvError("UNAVAILABLE", { message: "a large write is under way" });
     return new FrozenHistory(this, this.#disk, {
       isSettled: this.#compaction.isDone,
       sums: this.#digest,
+      signal,
       pin: (end) => this.#compaction.pin(end),
     });
   }
@@ -422,7 +425,7 @@ export class Store implements StoreState {
     while (this.watches.isLagging && this.watches.pump()) yield;
     this.#compactRevision = revision;
     this.#put(metaKey("compaction"), numberBytes(revision));
-    if (this.#tombstones.isEmpty) this.#history.trim(revision);
+    this.#history.trim(Math.min(revision, this.#tombstones.firstRevision));
     this.#compaction.start(revision);
     return { ok: true, response: { op: "compact", header: this.header() } };
   }

@@ -114,3 +114,15 @@ test("a copy ends where the space that it holds is needed, and no quota counts w
   await t.throwsAsync(async () => walk.next(), { code: "SNAPSHOT_BROKEN", message: /nearly full/ });
   history.release();
 });
+
+test("a walk ends at its next page once the caller has given up", async (t) => {
+  const { store, put } = await openStore();
+  for (const key of ["a", "b"]) await put(key);
+  const caller = new AbortController();
+  const history = store.freeze(caller.signal);
+  await t.throwsAsync(
+    seen(history, async () => caller.abort()),
+    { name: "AbortError" },
+  );
+  history.release();
+});

@@ -72,3 +72,39 @@ test("large ranges of a transaction show its own revision, and hold up no later 
   const sizes = (await txn).responses.map((one) => (one.op === "range" ? one.response.kvs.length : 0));
   t.deepEqual(sizes, [KEYS, 0, KEYS + 1]);
 });
+
+test("a stream of large deletes holds up neither a copy of the state nor a compaction", async (t) => {
+  const cluster = await TestCluster.start(1, { requestTimeoutMs: 60_000 });
+  t.teardown(() => cluster.stop());
+  const { kv, replica } = await cluster.leader();
+  const success = Array.from({ length: 1100 }, (_, at): RequestOp => {
+    return { op: "put", request: { key: bytes(`k${at}`), value: bytes("v") } };
+  });
+  const round = () => {
+    void replica.propose({ op: "txn", request: { compare: [], success, failure: [] } });
+    return kv.deleteRange(PREFIX);
+  };
+  const { header } = await round();
+  await replica.withWrittenState(() => {});
+  // A disk that takes as long for a large batch as two more rounds do, unless those are held back.
+  const { disk } = replica.state;
+  const write = disk.write.bind(disk);
+  disk.write = async (writes, options) => {
+    const written = write(writes, options);
+    const revision = replica.store.revision + 4;
+    let turns = writes.length > 0 ? 100 : 0;
+    await turnIn(() => turns-- === 0 || replica.store.revision >= revision);
+    return written;
+  };
+  const first = round();
+  const compacted = kv.compact({ revision: header.revision, physical: true });
+  const last = Promise.all(Array.from({ length: 9 }, round));
+  const compactedAt = compacted.then(() => replica.store.revision);
+  await first;
+  const copiedAt = await replica.withWrittenState(({ store }) => store.revision);
+  const end = (await last).at(-1)!.header.revision;
+  t.deepEqual(
+    { copy: copiedAt < end, compaction: (await compactedAt) < end },
+    { copy: true, compaction: true },
+  );
+});

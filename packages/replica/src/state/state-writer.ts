@@ -37,6 +37,8 @@ export class StateWriter {
   #open: OpenBatch | undefined;
   #isWritingOpen = false;
   #waiting: (() => void)[] = [];
+  /** Bound: who has waited for one large batch waits for one more at most; no entry begins meanwhile. */
+  #isOverdue = false;
   #isClosed = false;
 
   constructor(state: AppliedState, options: StateWriterOptions) {
@@ -46,7 +48,7 @@ export class StateWriter {
   }
 
   get hasRoom(): boolean {
-    return this.#unwrittenBytes + this.#heldBytes < UNWRITTEN_BYTES_MAX;
+    return !this.#isOverdue && this.#unwrittenBytes + this.#heldBytes < UNWRITTEN_BYTES_MAX;
   }
 
   /** Whether `write` has a piece of a large batch to do. */
@@ -73,6 +75,7 @@ export class StateWriter {
       this.#stagedBytes += write.key.length + (write.type === "put" ? write.value.length : 0);
     }
     if (hasMembership || this.#stagedBytes >= STAGED_BYTES_MAX) this.writeStaged();
+    this.#isOverdue = false;
     if (this.#waiting.length > 0) for (const run of this.#waiting.splice(0)) run();
   }
 
@@ -118,6 +121,7 @@ export class StateWriter {
       this.#open = undefined;
       this.#isWritingOpen = false;
       store.deferredWritten(revision);
+      this.#isOverdue = this.#waiting.length > 0;
       this.write();
       this.#options.wake();
     });

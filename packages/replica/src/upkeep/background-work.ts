@@ -68,8 +68,7 @@ export class BackgroundWork {
   }
 
   get #canCompact(): boolean {
-    const { store } = this.#applier.state;
-    return store.isCompacting && !store.isAheadOfDisk && this.#unwrittenSteps < UNWRITTEN_STEPS_MAX;
+    return this.#applier.state.store.canCompact && this.#unwrittenSteps < UNWRITTEN_STEPS_MAX;
   }
 
   #compact(): void {

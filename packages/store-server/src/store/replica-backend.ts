@@ -24,7 +24,8 @@ export function replicaBackend(replica: Replica, limits: BackendLimits): EtcdBac
     hasLeader: () => replica.leader !== 0n,
     isLeader: () => replica.leader === replica.id,
     isLearner: () => replica.state.membership.isLearner(replica.id),
-    snapshot: (version) => replica.withWrittenState(({ store }) => etcdSnapshot(store.freeze(), version)),
+    snapshot: (version, signal?: AbortSignal) =>
+      replica.withWrittenState(({ store }) => etcdSnapshot(store.freeze(signal), version)),
     metrics: () => logMetrics(replica.status()),
     dbSize: async () => ({
       bytes: await replica.state.disk.sizeBytes(),
