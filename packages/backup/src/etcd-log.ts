@@ -93,10 +93,21 @@ function note(log: Draft, after: number, type: bigint, data: Buffer): void {
       log.commit = Number(numberField(fields, 3));
       break;
     case RECORD.snapshot:
-      log.lastIndex = Math.max(log.lastIndex, Number(numberField(fields, 1)));
+      noteSnapshot(log, fields);
       break;
     default:
   }
+}
+
+/**
+ * Safety: a snapshot that the log does not contain came from the leader and replaces all entries. They may
+ * never have been committed, although the commit index that follows covers them.
+ */
+function noteSnapshot(log: Draft, fields: Fields): void {
+  const [index, term] = [Number(numberField(fields, 1)), Number(numberField(fields, 2))];
+  if (index <= log.lastIndex && term <= (log.entries.at(-1)?.term ?? term)) return;
+  log.entries = [];
+  log.lastIndex = index;
 }
 
 /** An entry at an existing index replaces that entry and all later ones. */

@@ -116,3 +116,16 @@ test("a last record that lacks a sector ends the log; one that is changed is dam
   await t.throwsAsync(read(t, [changed]), damage);
   await t.throwsAsync(read(t, [torn, new LogFiles().begin().end().files[0]!]), damage);
 });
+
+test("entries that a snapshot of the leader has replaced are not kept", async (t) => {
+  const deposed = () => new LogFiles().begin().entry(1, 1, zeros).entry(2, 1, zeros).entry(3, 1, zeros);
+  const indexesAfter = async (log: LogFiles, after: number) => {
+    const { entries, lastIndex } = await read(t, log.end().files, after);
+    return [entries.map(({ index }) => index), lastIndex];
+  };
+  const snapshot = (index: number, term: number) => deposed().record(5, message({ 1: index, 2: term }));
+  t.deepEqual(await indexesAfter(snapshot(9, 2), 1), [[], 9]);
+  t.deepEqual(await indexesAfter(snapshot(9, 2).entry(10, 2, zeros), 1), [[10], 10]);
+  t.deepEqual(await indexesAfter(snapshot(2, 2), 2), [[], 2]);
+  t.deepEqual(await indexesAfter(snapshot(2, 1), 1), [[2, 3], 3], "its own snapshot replaces nothing");
+});
