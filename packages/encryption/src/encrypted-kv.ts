@@ -62,7 +62,10 @@ export class EncryptedKv implements Kv {
   #transformers = new Map<KeyResource, Transformer | undefined>();
   readonly #watches = new Map<DecryptingWatch, { readonly watch: Watch; readonly isFeed: boolean }>();
   readonly #reasons = new Set<string>();
+  /** A value was passed on undecrypted since the last relist. */
   #hasUnreadable = false;
+  /** No watch was there to be ended: its owner is listing or reconnecting, and holds what it has read. */
+  #isRelistDue = false;
 
   constructor(kv: Kv, resources: Pick<KeyResources, "find">, rules: TransformerFinder, log: Log) {
     this.#kv = kv;
@@ -83,8 +86,13 @@ export class EncryptedKv implements Kv {
   rereadUnreadable(): void {
     if (!this.#hasUnreadable) return;
     this.#hasUnreadable = false;
-    for (const [decrypted, { watch, isFeed }] of [...this.#watches]) {
-      if (!isFeed) continue;
+    this.#relist();
+  }
+
+  #relist(): void {
+    const feeds = [...this.#watches].filter(([, { isFeed }]) => isFeed);
+    this.#isRelistDue = feeds.length === 0;
+    for (const [decrypted, { watch }] of feeds) {
       watch.cancel();
       decrypted.closed(new CodedError("COMPACTED", "values can be read that could not be"));
     }
@@ -142,6 +150,8 @@ export class EncryptedKv implements Kv {
     const watch = this.#kv.watch(request, decrypted);
     // A watch that requests previous values reads only a part of the history.
     this.#watches.set(decrypted, { watch, isFeed: request.prevKv !== true });
+    // Not at once: the caller does not have its watch yet.
+    if (this.#isRelistDue) queueMicrotask(() => this.#isRelistDue && this.#relist());
     return {
       cancel: () => {
         this.#watches.delete(decrypted);
@@ -231,8 +241,8 @@ export class EncryptedKv implements Kv {
     return { ...request, success: request.success.map(encrypt), failure: request.failure.map(encrypt) };
   }
 
-  /** Rejects or throws only for a transient failure. */
-  #decrypt(kv: KeyValue): Soon<KeyValue> {
+  /** Rejects or throws only for a transient failure, and only if `mayReject`. */
+  #decrypt(kv: KeyValue, mayReject = true): Soon<KeyValue> {
     const { key, value } = kv;
     if (value.length === 0) return kv;
     const resource = this.#resources.find(key);
@@ -244,8 +254,8 @@ export class EncryptedKv implements Kv {
     const take = (decrypted: DecryptedValue): KeyValue =>
       decrypted.value === value ? kv : { ...kv, value: decrypted.value };
     const fail = (error: unknown): KeyValue => {
+      if (mayReject && isTransient(error)) throw error;
       this.#hasUnreadable = true;
-      if (isTransient(error)) throw error;
       this.#tellOnce(resource.name, messageOf(error));
       return kv;
     };
@@ -319,18 +329,9 @@ export class EncryptedKv implements Kv {
 
   /** Never rejects: a change can't be left out. */
   #decryptChange(change: Change): Soon<Change> {
-    const asIs = (kv: KeyValue) => (): KeyValue => kv;
-    const decrypt = (kv: KeyValue): Soon<KeyValue> => {
-      try {
-        const decrypted = this.#decrypt(kv);
-        return decrypted instanceof Promise ? decrypted.catch(asIs(kv)) : decrypted;
-      } catch {
-        return kv;
-      }
-    };
     return mapAll(
       change.prevKv ? [change.kv, change.prevKv] : [change.kv],
-      decrypt,
+      (kv) => this.#decrypt(kv, false),
       ([kv = change.kv, prevKv]) => {
         if (kv === change.kv && prevKv === change.prevKv) return change;
         return prevKv ? { ...change, kv, prevKv } : { ...change, kv };

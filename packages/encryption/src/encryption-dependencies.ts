@@ -7,6 +7,6 @@ export interface EncryptionDependencies {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter: EncryptionMeter;
-  /** Called when an unreachable plugin responds again. */
+  /** Called when a plugin has decrypted a DEK source that it failed to decrypt before. */
   readonly recovered: () => void;
 }

@@ -1,5 +1,5 @@
 /** A store whose values are encrypted is still a `Kv`, whether keys are at hand or have to be asked for. */
-import { SystemClock, silent } from "@quorate/base";
+import { hasCode, SystemClock, silent } from "@quorate/base";
 import { LocalKv, type WatchSink } from "@quorate/mvcc";
 import { type ContractTest, type KvHarness, kvContract } from "@quorate/mvcc/contract";
 import test from "ava";
@@ -57,4 +57,20 @@ test("a response waits for the end of a watch that is still decrypting", async (
   source.closed(new Error("a snapshot has replaced the state"));
   await kv.barrier();
   t.deepEqual(seen, ["batch", "closed"]);
+});
+
+test("a value that becomes readable between a list and its watch causes one relist", async (t) => {
+  const inner = await LocalKv.open({ clock: new SystemClock() });
+  t.teardown(() => inner.close());
+  const kv = new EncryptedKv(inner, { find: () => secrets }, { find: () => undefined }, silent);
+  const key = Buffer.from("a");
+  await inner.put({ key, value: Buffer.from("k8s:enc:aesgcm:v1:key:") });
+  await kv.range({ key });
+  kv.rereadUnreadable();
+  const ends: unknown[] = [];
+  for (const _ of [1, 2]) {
+    kv.watch({ key }, { batch() {}, closed: (error) => ends.push(hasCode(error, "COMPACTED")) });
+    await kv.barrier();
+  }
+  t.deepEqual(ends, [true]);
 });

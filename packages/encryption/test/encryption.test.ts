@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { status } from "@grpc/grpc-js";
 import { ManualClock, SystemClock, seededRandom, silent } from "@quorate/base";
 import type { ConfigurationFile } from "@quorate/config";
 import { builtinSchema } from "@quorate/kinds";
@@ -247,3 +248,35 @@ test("what could not be decrypted is read as soon as its key is in the configura
   t.true(await writer.isStale("/registry/secrets/dev/a"));
   await stores.close();
 });
+
+/** Caches of a server, and a write by another server, whose DEK seed the first has to ask the plugin for. */
+async function withSecondServer(t: ExecutionContext) {
+  const clock = new ManualClock();
+  const service = await plugin(t);
+  const file = fileOf([["secrets"], kms(service)]);
+  const { encryption: writer, stored } = await open(t, file);
+  const { encryption } = await open(t, file, { kv: stored, clock });
+  const ground = { schema: builtinSchema(), clock: new SystemClock(), random: seededRandom(1) };
+  const stores = openObjectStores({ ...ground, kv: encryption.kv });
+  t.teardown(() => stores.close());
+  await stores.ready();
+  const secret = { kind: "Secret", apiVersion: "v1", metadata: { name: "a", namespace: "dev" } };
+  const write = () => put(writer, "/registry/secrets/dev/a", JSON.stringify(secret));
+  return { clock, service, write, read: () => stores.store("", "secrets").get("dev", "a") };
+}
+
+for (const code of ["UNAVAILABLE", "UNKNOWN"] as const) {
+  test(`a value is read again after Decrypt has failed with ${code} between two probes`, async (t) => {
+    const { clock, service, write, read } = await withSecondServer(t);
+    service.decryptFailure = status[code];
+    await write();
+    await t.throwsAsync(read(), { message: /it is encrypted/ });
+    await advance(clock, 1_000, () => service.calls["Decrypt"] === 2);
+    service.decryptFailure = undefined;
+    await advance(clock, 0, () => {
+      clock.advance(100);
+      return read().then(Boolean, () => false);
+    });
+    t.is((await read()).name, "a");
+  });
+}

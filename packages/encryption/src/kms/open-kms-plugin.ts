@@ -18,12 +18,13 @@ export interface KmsPlugin {
 /** Resolves after the first probe of the plugin, successful or not. */
 export async function openKmsPlugin(
   settings: Extract<ProviderSettings, { kind: "kms" }>,
-  { clock, log, meter, recovered }: EncryptionDependencies,
+  dependencies: EncryptionDependencies,
 ): Promise<KmsPlugin> {
   const { name } = settings;
+  const { clock, log, meter } = dependencies;
   const service = new KmsService(settings, meter);
-  const writeKeys = new WriteKeys({ name, service, clock, log, meter, recovered });
-  const readKeys = new ReadKeys(name, service, clock, meter);
+  const writeKeys = new WriteKeys({ name, service, clock, log, meter });
+  const readKeys = new ReadKeys(name, service, dependencies);
   await writeKeys.start();
   return {
     name,
@@ -31,6 +32,7 @@ export async function openKmsPlugin(
     check: () => writeKeys.check(),
     close: () => {
       writeKeys.stop();
+      readKeys.stop();
       service.close();
     },
   };

@@ -5,10 +5,12 @@
 import { randomUUID } from "node:crypto";
 import { BoundedCache, type Clock } from "@quorate/base";
 import { AesGcmTransformer } from "../aes-gcm-transformer.ts";
+import type { EncryptionDependencies } from "../encryption-dependencies.ts";
 import type { EncryptionMeter } from "../encryption-meter.ts";
 import type { Transformer } from "../transformer.ts";
 import { DerivedKeyTransformer } from "./derived-key-transformer.ts";
-import type { EncryptedObject } from "./kms-messages.ts";
+import { FailedKeys } from "./failed-keys.ts";
+import { type EncryptedObject, KMS_MESSAGES } from "./kms-messages.ts";
 import type { KmsService } from "./kms-service.ts";
 import { isTransient, KmsUnreachable } from "./kms-unreachable.ts";
 
@@ -27,13 +29,19 @@ export class ReadKeys {
   readonly #meter: EncryptionMeter;
   readonly #keys = new BoundedCache<string, Transformer>(KEYS_MAX);
   readonly #asked = new Map<string, Promise<Transformer>>();
+  readonly #failed: FailedKeys;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(name: string, service: Pick<KmsService, "decrypt">, clock: Clock, meter: EncryptionMeter) {
+  constructor(
+    name: string,
+    service: Pick<KmsService, "decrypt">,
+    { clock, meter, recovered }: EncryptionDependencies,
+  ) {
     this.#name = name;
     this.#service = service;
     this.#clock = clock;
     this.#meter = meter;
+    this.#failed = new FailedKeys(clock, recovered);
   }
 
   /** A promise only on a cache miss. */
@@ -45,6 +53,7 @@ export class ReadKeys {
     if (!asked) {
       asked = this.#ask(id, stored).finally(() => this.#asked.delete(id));
       this.#asked.set(id, asked);
+      asked.catch(() => this.#retryLater(id, stored));
     }
     return asked;
   }
@@ -52,6 +61,18 @@ export class ReadKeys {
   /** Caches a key that was generated here, which saves a KMS call. */
   keep(stored: StoredKey, transformer: Transformer): void {
     this.#keep(idOf(stored), transformer);
+  }
+
+  /** Ends the retries of keys that have failed. */
+  stop(): void {
+    this.#failed.stop();
+  }
+
+  #retryLater(id: string, { source, keyId, annotations, sourceType }: StoredKey): void {
+    // A copy: the given fields are views that would keep a whole response in memory.
+    const codec = KMS_MESSAGES.encryptedObject;
+    const copy = codec.decode(codec.encode({ source, keyId, annotations, sourceType }));
+    this.#failed.add(id, () => this.find(copy));
   }
 
   #keep(id: string, transformer: Transformer): void {

@@ -35,8 +35,6 @@ export interface WriteKeysOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter: EncryptionMeter;
-  /** Called when an unreachable plugin responds again. */
-  readonly recovered?: () => void;
 }
 
 /** Polls the plugin from `start` until `stop`. */
@@ -117,7 +115,6 @@ export class WriteKeys {
       if (this.#failure !== before) log("error", `KMS provider ${name} fails`, { why: this.#failure });
     } else if (before !== undefined) {
       log("info", `KMS provider ${name} responds`);
-      this.#options.recovered?.();
     }
   }
 

@@ -15,6 +15,8 @@ export interface KmsPlugin {
   /** Keys are encrypted by this one from now on. */
   keyId: string;
   healthz: string;
+  /** While set, Decrypt fails with this code. */
+  decryptFailure?: status | undefined;
   stop(): Promise<void>;
 }
 
@@ -40,7 +42,7 @@ function open(keyId: string, sealed: Uint8Array): Buffer {
 export async function startKmsPlugin(socket: string, keyId = "key-1"): Promise<KmsPlugin> {
   rmSync(socket, { force: true });
   const server = new Server();
-  const plugin = { endpoint: `unix://${socket}`, calls: {} as Record<string, number>, keyId, healthz: "ok" };
+  const plugin: Omit<KmsPlugin, "stop"> = { endpoint: `unix://${socket}`, calls: {}, keyId, healthz: "ok" };
   const method = <Request, Response>(
     name: string,
     request: KmsCodec<Request>,
@@ -49,6 +51,8 @@ export async function startKmsPlugin(socket: string, keyId = "key-1"): Promise<K
   ) => {
     const handle: handleUnaryCall<Request, Response> = (call, done) => {
       plugin.calls[name] = (plugin.calls[name] ?? 0) + 1;
+      const code = name === "Decrypt" ? plugin.decryptFailure : undefined;
+      if (code) return done({ code, details: "the vault is busy" });
       try {
         done(null, answer(call.request));
       } catch (error) {
