@@ -107,6 +107,35 @@ test("a lasting error is not retried, and names the place and the fix", async (t
   t.is(requests, 1);
 });
 
+test("a response that is no complete listing is an error, not the end of the objects", async (t) => {
+  const { s3, bucket } = await mocked(t);
+  for (const [body, message] of [
+    ["<!doctype html><html><body>Console</body></html>", /is not a listing: check that the endpoint/],
+    ["<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>", /supports ListObjectsV2/],
+  ] as const) {
+    s3.fault = (_request, response) => !!response.end(body);
+    await t.throwsAsync(bucket.folders(), { code: "BACKUP_UNAVAILABLE", message });
+  }
+});
+
+test("a download resumes at its place where the server ignores the range", async (t) => {
+  const { s3, bucket } = await mocked(t);
+  let requests = 0;
+  s3.fault = (_request, response) => {
+    response.writeHead(200, { "content-length": LARGE.length });
+    if (++requests > 2) response.end(LARGE);
+    else response.write(LARGE.subarray(0, requests * 1_000_001), () => response.socket!.end());
+    return true;
+  };
+  t.true(LARGE.equals(await buffer(bucket.get("a/large"))));
+});
+
+test("an object is removed where the server responds that it does not exist", async (t) => {
+  const { s3, bucket } = await mocked(t);
+  s3.fault = (_request, response) => sendError(response, 404, "NoSuchKey");
+  await t.notThrowsAsync(bucket.remove("a/x"));
+});
+
 (WEED ? test : test.skip)("SeaweedFS is a bucket, beyond a page of 1,000 keys (needs weed)", async (t) => {
   const endpoint = await startSeaweedFs(t, await folderOf(t), "backups");
   await keepsTheContract(t, await bucketAt(t, `s3://backups/cluster?endpoint=${endpoint}`), 1010);

@@ -10,6 +10,7 @@ import {
   GetObjectCommand,
   ListMultipartUploadsCommand,
   ListObjectsV2Command,
+  type ListObjectsV2Output,
   PutObjectCommand,
   S3Client,
   UploadPartCommand,
@@ -23,6 +24,7 @@ const PART_BYTES = 8 * 2 ** 20;
 const ATTEMPTS = 4;
 const CONNECT_MS = 5_000;
 const SILENCE_MS = 15_000;
+const PARTIAL_CONTENT = 206;
 
 const CREDENTIALS = "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE";
 const FIXES = new Map([
@@ -48,6 +50,15 @@ async function* partsOf(chunks: Chunks): AsyncGenerator<{ readonly body: Buffer;
     }
   }
   yield { body: Buffer.concat(held), isLast: true };
+}
+
+/** Safety: the SDK takes any 200 for a listing, and objects that a listing lacks count as lost or absent. */
+function listingProblem(page: ListObjectsV2Output): string | undefined {
+  if (page.IsTruncated && !page.NextContinuationToken) {
+    return "the listing is truncated and has no continuation token: use a server that supports ListObjectsV2";
+  }
+  if ((page.IsTruncated ?? page.Name ?? page.Contents ?? page.CommonPrefixes) !== undefined) return undefined;
+  return "the response is not a listing: check that the endpoint is the server's S3 API";
 }
 
 /** With an endpoint of its own the bucket is addressed by path, as MinIO, Ceph and SeaweedFS expect. */
@@ -111,11 +122,15 @@ export class S3Bucket implements Bucket {
       try {
         const Range = read > 0 ? `bytes=${read}-` : undefined;
         const command = new GetObjectCommand({ ...this.#object(name), Range, IfMatch });
-        const { Body, ETag } = await this.#client.send(command, this.#options);
+        const { Body, ETag, $metadata } = await this.#client.send(command, this.#options);
         IfMatch = ETag;
+        // A server or proxy may ignore the range, and send the object from its beginning.
+        let at = $metadata.httpStatusCode === PARTIAL_CONTENT ? read : 0;
         for await (const chunk of Body as AsyncIterable<Uint8Array>) {
-          read += chunk.length;
-          yield chunk;
+          const unread = chunk.subarray(read - at);
+          at += chunk.length;
+          read += unread.length;
+          if (unread.length > 0) yield unread;
         }
         return;
       } catch (error) {
@@ -142,7 +157,12 @@ export class S3Bucket implements Bucket {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#sent(this.#client.send(new DeleteObjectCommand(this.#object(name)), this.#options));
+    try {
+      await this.#client.send(new DeleteObjectCommand(this.#object(name)), this.#options);
+    } catch (error) {
+      // Compat: S3 responds 204 for an absent object, as after a retry; some other servers 404.
+      if ((error as Error).name !== "NoSuchKey") throw this.#failure(error);
+    }
   }
 
   async removeUnfinished(folder: string, time: number): Promise<void> {
@@ -173,6 +193,8 @@ export class S3Bucket implements Bucket {
     do {
       const command = new ListObjectsV2Command({ ...request, ContinuationToken });
       const page = await this.#sent(this.#client.send(command, this.#options));
+      const problem = listingProblem(page);
+      if (problem) throw this.#failure(new Error(problem));
       yield page;
       ContinuationToken = page.IsTruncated ? page.NextContinuationToken : undefined;
     } while (ContinuationToken);
