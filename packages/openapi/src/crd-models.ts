@@ -4,7 +4,7 @@
  */
 
 import { additionalPropertiesOf, CustomKind, itemsOf, type SchemaProps } from "@quorate/crd";
-import { type GroupVersionKind, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
+import { type GroupVersionKind, type JsonObject, type JsonValue, jsonEqual, setOwn } from "@quorate/object";
 import type { SchemaRegistry, TypeName } from "@quorate/schema";
 import type { Dialect } from "./dialect.ts";
 
@@ -24,6 +24,7 @@ export interface SharedProperties {
 
 const JUNCTORS = ["allOf", "oneOf", "anyOf", "not"] as const;
 const PRESERVES = "x-kubernetes-preserve-unknown-fields";
+const INT_OR_STRING = [{ type: "integer" }, { type: "string" }];
 
 /** `cert-manager.io`, `v1`, `Issuer` -> `io.cert-manager.v1.Issuer`. */
 export function crdModelName({ group, version, kind }: GroupVersionKind): TypeName {
@@ -84,6 +85,7 @@ export function listModel(
 function published(props: SchemaProps, shared: SharedProperties, dialect: Dialect): JsonObject {
   const out = { ...props } as JsonObject;
   if (dialect === "v2") narrow(out, props);
+  else if (props["x-kubernetes-int-or-string"]) spellOutIntOrString(out, props);
   const items = out.items === undefined ? undefined : itemsOf(props);
   if (items !== undefined) out.items = published(items, shared, dialect);
   const additional = additionalPropertiesOf(props);
@@ -102,6 +104,13 @@ function published(props: SchemaProps, shared: SharedProperties, dialect: Dialec
     properties: { ...(out.properties as JsonObject | undefined), ...shared },
     required: [...required],
   };
+}
+
+/** Compat: validators and code generators that don't know the extension would take any type. */
+function spellOutIntOrString(out: JsonObject, { anyOf = [], allOf = [] }: SchemaProps): void {
+  if ([anyOf, allOf[0]?.anyOf ?? []].some((one) => jsonEqual(one as JsonValue, INT_OR_STRING))) return;
+  if (anyOf.length === 0) out.anyOf = INT_OR_STRING;
+  else out.allOf = [{ anyOf: INT_OR_STRING }, ...(allOf as JsonValue[])];
 }
 
 /** What OpenAPI v2 can't express is left out, so that old clients accept more rather than less. */

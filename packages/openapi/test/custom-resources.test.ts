@@ -67,3 +67,22 @@ test("stable versions are preferred, the newest first, odd names last", (t) => {
     "foo",
   ]);
 });
+
+test("OpenAPI v3 spells out the two types of x-kubernetes-int-or-string, once", async (t) => {
+  const flag = { "x-kubernetes-int-or-string": true };
+  const anyOf = [{ type: "integer" }, { type: "string" }];
+  const own = [{ pattern: "%$" }, { minimum: 0 }];
+  const complete = { direct: { ...flag, anyOf }, nested: { ...flag, allOf: [{ anyOf }] } };
+  const properties = { ...complete, bare: flag, narrowed: { ...flag, anyOf: own } };
+  const crd = widgets({ type: "object", properties });
+  const schema = builtinSchema();
+  schema.setCrdResources("widgets.example.com", new CompiledCrd(schema, crd, () => crd).resources);
+  const document = openApiV3Document(schema, await loadDescriptions(), "apis/example.com/v1");
+  const { schemas } = document!.components as { schemas: Record<string, JsonObject> };
+  const { spec } = schemas["com.example.v1.Widget"]!.properties as Record<string, JsonObject>;
+  t.deepEqual(spec!.properties, {
+    ...complete,
+    bare: { ...flag, anyOf },
+    narrowed: { ...flag, anyOf: own, allOf: [{ anyOf }] },
+  });
+});
