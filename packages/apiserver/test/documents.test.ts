@@ -8,10 +8,13 @@ import {
   openApiV3Document,
   openApiV3Paths,
 } from "@quorate/openapi";
-import { testWithServer } from "./support/with-server.ts";
+import type { ExecutionContext } from "ava";
+import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
-const test = testWithServer();
+const served = builtinSchema();
+const test = testWithServer({ schema: served });
 const schema = builtinSchema();
+const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 test("every group and version is discovered as the tables say", async (t) => {
@@ -116,4 +119,57 @@ test("a route is the same with escapes and a slash at its end, and takes GET and
   t.deepEqual([head.status, head.headers["content-length"], head.text], [200, `${text.length}`, ""]);
   t.is((await admin.request("POST", "/version")).json.reason, "MethodNotAllowed");
   t.is((await admin.get("/Version")).status, 404);
+});
+
+/** Serves a CRD of that group until the test ends; `built` is called whenever its document is built. */
+async function define(
+  t: ExecutionContext<ServerContext>,
+  group: string,
+  built?: () => void,
+): Promise<string> {
+  const { admin } = t.context;
+  const [name, names] = [`dials.${group}`, { plural: "dials", kind: "Dial" }];
+  const openAPIV3Schema = { type: "object" };
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }];
+  await admin.post(CRDS, { metadata: { name }, spec: { group, scope: "Cluster", names, versions } });
+  const acceptedNames = { ...names, listKind: "DialList" };
+  const status = { acceptedNames, conditions: [{ type: "Established", status: "True" }] };
+  await admin.patch(`${CRDS}/${name}/status`, "merge", { status });
+  t.teardown(() => served.setCrdResources(name, []));
+  const table = served.findResource(group, "v1", "dials")!;
+  const { verbs } = table;
+  Object.defineProperty(table, "verbs", {
+    get: () => {
+      built?.();
+      return verbs;
+    },
+  });
+  return name;
+}
+
+test.serial("the OpenAPI v3 index leaves out a group that is deleted while it is built", async (t) => {
+  const deleted = await define(t, "deleted.example");
+  await define(t, "a.example", () => served.setCrdResources(deleted, []));
+  const { status, json } = await t.context.admin.get("/openapi/v3");
+  t.is(status, 200);
+  t.truthy(json.paths["apis/a.example/v1"]);
+  t.falsy(json.paths["apis/deleted.example/v1"]);
+});
+
+test.serial("after a change the OpenAPI v3 index builds only the documents that have changed", async (t) => {
+  const { admin } = t.context;
+  let isBuilt = false;
+  await define(t, "kept.example", () => {
+    isBuilt = true;
+  });
+  const changed = await define(t, "changed.example");
+  await admin.get("/openapi/v3");
+  t.true(isBuilt);
+  const path = "/spec/versions/0/schema/openAPIV3Schema/description";
+  await admin.patch(`${CRDS}/${changed}`, "json", [{ op: "add", path, value: "Turned." }]);
+  isBuilt = false;
+  const { paths } = (await admin.get("/openapi/v3")).json;
+  t.false(isBuilt);
+  t.is((await admin.get(paths["apis/kept.example/v1"].serverRelativeURL)).status, 200);
+  t.regex((await admin.get(paths["apis/changed.example/v1"].serverRelativeURL)).text, /Turned\./);
 });

@@ -15,7 +15,7 @@ import {
   openApiV3Protobuf,
   openApiV3Text,
 } from "@quorate/openapi";
-import type { SchemaRegistry } from "@quorate/schema";
+import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 import type { RemoteOpenApi } from "../aggregation/remote-openapi.ts";
 import { parseAccept } from "../request/accept.ts";
 import { CachedDocument } from "./cached-document.ts";
@@ -33,12 +33,20 @@ const PROTOBUF = {
 const SLICE_MS = 5;
 const YEAR_SECONDS = 31_536_000;
 
+/** The hash of a v3 document, valid for these tables: a change of a CRD replaces its tables. */
+interface HashedDocument {
+  readonly resources: readonly ResourceTable[];
+  readonly hash: string;
+}
+
 /** Serves what the schema has; documents are built lazily. */
 export class OpenApiRoutes {
   readonly #schema: SchemaRegistry;
   #generation = -1;
   /** By path: `v2`, `v3` (the index) and `v3/<path>`. A promise is shared by concurrent requests. */
   readonly #documents = new Map<string, Promise<CachedDocument>>();
+  /** Of the last index, by path. */
+  #hashes: ReadonlyMap<string, HashedDocument> = new Map();
   readonly #remote: RemoteOpenApi;
   /** The last v2 documents that included aggregated APIs, by format. */
   #shared = new Map<string, Promise<CachedDocument>>();
@@ -68,7 +76,7 @@ export class OpenApiRoutes {
   /** As `#document`, merged with the documents of aggregated API servers. */
   #sharedDocument(name: string, specs: readonly AggregatedSpec[]): Promise<CachedDocument> {
     this.#forgetOld();
-    if (specs.length !== this.#sharedSpecs.length || specs.some((spec, i) => spec !== this.#sharedSpecs[i])) {
+    if (!areSame(specs, this.#sharedSpecs)) {
       this.#shared = new Map();
       this.#sharedSpecs = specs;
     }
@@ -140,7 +148,9 @@ export class OpenApiRoutes {
     const pieces =
       name === "v2"
         ? openApiV2Text(this.#schema, descriptions, others)
-        : openApiV3Text(this.#schema, descriptions, name.slice("v3/".length))!;
+        : openApiV3Text(this.#schema, descriptions, name.slice("v3/".length));
+    // Its CRD was deleted since the request began.
+    if (pieces === undefined) throw resourceNotFound();
     return new CachedDocument(await join(pieces), "application/json");
   }
 
@@ -160,16 +170,42 @@ export class OpenApiRoutes {
     );
   }
 
-  /** Only the hashes of the documents are cached: few documents are ever requested. */
+  /**
+   * Only the hashes of the documents are cached: few documents are ever requested. A hash outlives changes
+   * of other groups, so that a new CRD does not cost the documents of all.
+   */
   async #makeIndex(): Promise<CachedDocument> {
+    const descriptions = await loadDescriptions(this.#schema.differences);
     const paths: Record<string, { serverRelativeURL: string }> = {};
+    const hashes = new Map<string, HashedDocument>();
     for (const path of openApiV3Paths(this.#schema)) {
-      const kept = this.#documents.get(`v3/${path}`);
-      const { hash } = await (kept ?? this.#make(`v3/${path}`));
-      paths[path] = { serverRelativeURL: `${PREFIX}${path}?hash=${hash}` };
+      const resources = resourcesAt(this.#schema, path);
+      let hashed = this.#hashes.get(path);
+      if (hashed === undefined || !areSame(hashed.resources, resources)) {
+        const pieces = openApiV3Text(this.#schema, descriptions, path);
+        // Its CRD was deleted while earlier documents were built.
+        if (pieces === undefined) continue;
+        hashed = { resources, hash: new CachedDocument(await join(pieces), "application/json").hash };
+        // Most documents are too small for `join` to let other work run.
+        await nextTurn();
+      }
+      hashes.set(path, hashed);
+      paths[path] = { serverRelativeURL: `${PREFIX}${path}?hash=${hashed.hash}` };
     }
+    this.#hashes = hashes;
     return new CachedDocument(Buffer.from(`${objectJson({ paths })}\n`), "application/json");
   }
+}
+
+/** What the v3 document of a group version is built from; none for other paths, whose documents are fixed. */
+function resourcesAt(schema: SchemaRegistry, path: string): readonly ResourceTable[] {
+  const [root, ...rest] = path.split("/");
+  const [group = "", version] = root === "api" ? ["", ...rest] : rest;
+  return schema.findGroup(group)?.versions.find((one) => one.version === version)?.resources ?? [];
+}
+
+function areSame(some: readonly unknown[], others: readonly unknown[]): boolean {
+  return some.length === others.length && some.every((one, i) => one === others[i]);
 }
 
 async function join(pieces: Iterable<string>): Promise<Buffer> {
