@@ -324,3 +324,14 @@ test("old priority levels keep their shares, and old webhooks their defaults", a
   const { webhooks } = await servedFrom(t, name, { webhooks: [{ name: "w" }] }, field(2, field(1, "w")));
   t.like(webhooks, [{ failurePolicy: "Ignore", matchPolicy: "Exact", timeoutSeconds: 30 }]);
 });
+
+test("the size of a resource does not drift as another server's values are read and replaced", async (t) => {
+  const { kv, stores, configMaps } = await openStores(t);
+  const gvk = { group: "", version: "v1", kind: "ConfigMap" };
+  const value = encodeProtobuf(schema, gvk, { metadata: { name: "a", namespace: "n" } });
+  for (let i = 0; i < 10; i++) {
+    await kv.put(put("/registry/configmaps/n/a", value));
+    await configMaps.get("n", "a");
+  }
+  t.is(stores.findExtent(schema.findResource("", "v1", "configmaps")!)!.averageBytes, value.length);
+});

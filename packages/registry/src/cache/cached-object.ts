@@ -75,6 +75,7 @@ export class CachedObject implements StoredObject {
   readonly revision: number;
   /** As served; if `#foreign` is set, as another server stored them. */
   #held: Buffer | Delta;
+  #initialBytes: number;
   #base: Buffer | undefined;
   #foreign: ForeignReader | undefined;
   /** Set if the bytes are a protobuf message. */
@@ -91,6 +92,7 @@ export class CachedObject implements StoredObject {
     this.name = name;
     this.revision = revision;
     this.#held = bytes;
+    this.#initialBytes = bytes.length;
     this.#foreign = foreign;
   }
 
@@ -103,6 +105,7 @@ export class CachedObject implements StoredObject {
   ): CachedObject {
     const object = new CachedObject(namespace, name, revision, stored, foreign);
     if (!object.#adopt(stored, foreign, pool)) object.#held = pool.copy(stored);
+    object.#initialBytes = object.bytes;
     return object;
   }
 
@@ -338,5 +341,10 @@ export class CachedObject implements StoredObject {
 
   get bytes(): number {
     return this.#held.length;
+  }
+
+  /** For totals: unlike `bytes`, it stays the same when another server's value is converted. */
+  get initialBytes(): number {
+    return this.#initialBytes;
   }
 }

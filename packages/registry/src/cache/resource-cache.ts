@@ -152,7 +152,7 @@ export class ResourceCache {
       add: (key: string, revision: number, value: Uint8Array): void => {
         const make = (pool: BytePool) => this.known(key, revision, value, pool);
         const object = this.#compressor.load(loading.bytes, make) ?? make(this.#pool);
-        loading.bytes += object.bytes;
+        loading.bytes += object.initialBytes;
         loading.tree.set(key, object);
       },
     };
@@ -178,7 +178,7 @@ export class ResourceCache {
   #push(event: CacheEvent): void {
     this.eventsReceived++;
     this.#changedAt = event.revision;
-    this.#bytes = Math.max(0, this.#bytes + (event.object?.bytes ?? 0) - (event.previous?.bytes ?? 0));
+    this.#bytes += (event.object?.initialBytes ?? 0) - (event.previous?.initialBytes ?? 0);
     const sequence = this.#ring.end;
     this.#ring.push(event, this.#bytes);
     this.#indexes.apply(event);
