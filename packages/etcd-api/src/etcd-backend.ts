@@ -25,8 +25,8 @@ export interface EtcdBackend {
   /** Whether this member leads. */
   isLeader(): boolean;
   isLearner(): boolean;
-  /** The applied state as of the call, in etcd's snapshot file format. */
-  snapshot(storageVersion?: string): Promise<SnapshotFile>;
+  /** The applied state as of the call, in etcd's snapshot file format. `signal` stops the reading. */
+  snapshot(storageVersion?: string, signal?: AbortSignal): Promise<SnapshotFile>;
   /** More for /metrics, in Prometheus' text form. */
   metrics?(): readonly Family[];
   /** Bytes the state takes on disk, and how many may be used. */

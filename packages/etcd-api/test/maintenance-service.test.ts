@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import test from "ava";
 import { VERSION as ETCD_VERSION } from "../src/index.ts";
 import { b, openSurface } from "./surface.ts";
@@ -111,4 +112,21 @@ test("a hash holds over a compaction at its revision, and not over a later one",
   t.is((await client.call("Maintenance/HashKV", { revision: 3 })).hash, before.hash);
   await client.call("KV/Compact", { revision: 4 });
   t.regex((await client.refusal("Maintenance/HashKV", { revision: 3 })).text, /compacted/);
+});
+
+test("a cancelled backup stops the reading of the state", async (t) => {
+  const { client, backend } = await openSurface(t);
+  const reading = Promise.withResolvers<AbortSignal>();
+  backend.snapshot = async (_version, signal) => {
+    reading.resolve(signal!);
+    await once(signal!, "abort");
+    throw signal!.reason;
+  };
+  const stream = client.open("Maintenance/Snapshot");
+  stream.send({});
+  stream.end();
+  const signal = await reading.promise;
+  t.false(signal.aborted);
+  stream.cancel();
+  await once(signal, "abort");
 });

@@ -171,7 +171,7 @@ export class MaintenanceService {
     this.#access.checkAdmin(call);
     const start = performance.now();
     const version = clusterVersion(this.#backend.store());
-    const { bytes, chunks } = await this.#backend.snapshot(version);
+    const { bytes, chunks } = await this.#backend.snapshot(version, call.signal);
     let left = bytes;
     for await (const chunk of chunks) {
       for (let at = 0; at < chunk.length; at += CHUNK_BYTES) {

@@ -24,7 +24,7 @@ export function replicaBackend(replica: Replica, limits: BackendLimits): EtcdBac
     hasLeader: () => replica.leader !== 0n,
     isLeader: () => replica.leader === replica.id,
     isLearner: () => replica.state.membership.isLearner(replica.id),
-    snapshot: (version, signal?: AbortSignal) =>
+    snapshot: (version, signal) =>
       replica.withWrittenState(({ store }) => etcdSnapshot(store.freeze(signal), version)),
     metrics: () => logMetrics(replica.status()),
     dbSize: async () => ({
