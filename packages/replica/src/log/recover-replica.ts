@@ -57,7 +57,8 @@ export async function recoverReplica(
     if (options.bootstrap) log = await bootstrap(options, membership, store);
   }
   if (options.forceNewCluster) {
-    if (loaded.membership) return goOnAlone(options, log, { store, membership, disk });
+    const hasData = loaded.membership !== undefined || options.recovered.entries.length > 0;
+    if (hasData) return goOnAlone(options, log, { store, membership, disk });
     // Compat: as in etcd. A member that joins with the recovered member's flags must not begin a cluster.
     options.note?.("--force-new-cluster is ignored, since this member has no data: remove the flag");
   }
