@@ -1,10 +1,11 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { readPem } from "@quorate/cluster-pki/read-pem";
 import { parseYamlText } from "@quorate/host/read-yaml-file";
 import test, { type ExecutionContext } from "ava";
 import { readUserFile } from "../src/configuration/read-user-file.ts";
+import { completeJoin } from "../src/flags/complete-join.ts";
 
 async function saved(t: ExecutionContext, content: string | Buffer): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-saved-"));
@@ -37,4 +38,17 @@ test("a file of users means the same however it was typed or exported", async (t
 test("PEM that PowerShell has written is read", async (t) => {
   const file = await saved(t, Buffer.from("\ufeff-----BEGIN X-----\r\n", "utf16le"));
   t.is(await readPem(file, "--f"), "-----BEGIN X-----\n");
+});
+
+test("a member that has joined hands the peer URLs of its flags to the replica", async (t) => {
+  const dataDir = dirname(await saved(t, ""));
+  const urls = ["https://b:1"];
+  const joined = { name: "b", listenPeerUrls: urls, initialAdvertisePeerUrls: urls };
+  const initialCluster = "a=https://a:1,b=https://b:1";
+  await writeFile(join(dataDir, "join.json"), JSON.stringify({ flags: { ...joined, initialCluster } }));
+  const flags = { name: "default", dataDir, listenPeerUrls: [], initialAdvertisePeerUrls: ["https://b:2"] };
+  t.like(await completeJoin(flags, []), { ...joined, initialCluster });
+  t.like(await completeJoin(flags, ["--initial-advertise-peer-urls"]), {
+    initialCluster: "a=https://a:1,b=https://b:2",
+  });
 });

@@ -63,6 +63,7 @@ function secondCluster(from: MemberId, to: MemberId): CodedError<"MEMBER_MISMATC
   const message =
     `this member has begun a second cluster: member ${from.toString(16)} of the first looks for member ` +
     `${to.toString(16)} at this peer URL. Move the data directory away (except for pki), and start with ` +
-    "--initial-cluster-state existing and an --initial-cluster that names all members";
+    "--initial-cluster-state existing and an --initial-cluster that names all members. " +
+    "If this member was restored to replace that cluster, stop the old members instead";
   return new CodedError("MEMBER_MISMATCH", message);
 }

@@ -135,5 +135,15 @@ export async function completeJoin<Given extends Flags>(
   if (saved.isArbiter && !flags.arbiter) fail(`${dataDir} belongs to an arbiter: give --arbiter`);
   const kept = SAVED_FLAGS.filter((flag) => !given.includes(`--${flag}`)).map(propertyOf);
   const values = Object.fromEntries(kept.map((key) => [key, saved.flags![key as keyof SavedFlags]]));
-  return { ...flags, ...values, dataDir, initialClusterState: "existing", joinToken: undefined };
+  const completed: Given = { ...flags, ...values, dataDir, initialClusterState: "existing" };
+  const initialCluster = given.includes("--initial-cluster") ? flags.initialCluster : withOwnUrls(completed);
+  return { ...completed, initialCluster, joinToken: undefined };
+}
+
+/** The replica takes its peer URLs from `--initial-cluster`, and the saved one has those of the join. */
+function withOwnUrls({ name, initialCluster = "", initialAdvertisePeerUrls = [] }: SavedFlags): string {
+  const entries = initialCluster.split(",");
+  const others = entries.filter((entry) => !entry.startsWith(`${name}=`));
+  if (others.length === entries.length) return initialCluster;
+  return [...others, ...initialAdvertisePeerUrls.map((url) => `${name}=${url}`)].join();
 }

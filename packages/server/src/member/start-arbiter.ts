@@ -1,4 +1,5 @@
 /** An arbiter: a replica in the main thread, and nothing else. This file loads nothing of the API server. */
+
 import { join, resolve } from "node:path";
 import { CodedError } from "@quorate/base";
 import { CertificateStore } from "@quorate/cluster-pki/certificate-store";
@@ -6,6 +7,7 @@ import { findCa, findPkiFolder } from "@quorate/cluster-pki/pki-folder";
 import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
 import { isFile } from "@quorate/host/is-file";
 import { LockedWriter } from "@quorate/host/locked-writer";
+import { noteLevel } from "@quorate/store-server/note-level";
 import { openReplica } from "@quorate/store-server/open-replica";
 import { hostOf } from "../flags/complete-join.ts";
 import type { ServeFlags } from "../flags/serve-flags.ts";
@@ -75,7 +77,7 @@ export async function startArbiter(flags: ServeFlags, log: Logger): Promise<Runn
       catchUpEntries: flags.snapshotCount,
       quotaBytes: flags.quotaBackendBytes || undefined,
     },
-    { note: (line) => log.info({ part: "replica" }, line), failed: ended.resolve },
+    { note: (line) => log[noteLevel(line)]({ part: "replica" }, line), failed: ended.resolve },
   );
   return { pkiFolder, ended: ended.promise, stop: () => open.stop({ transferLeadership: true }) };
 }

@@ -2,10 +2,12 @@
  * Assembles one member: the replica in its thread, and the API server and controllers on its Kv. Files and
  * ports are checked before the replica starts, so that a failed start changes nothing.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode } from "@quorate/base";
 import { findPkiFolder } from "@quorate/cluster-pki/pki-folder";
 import { readCaBundle, readKeyPair } from "@quorate/cluster-pki/read-credentials";
+import { noteLevel } from "@quorate/store-server/note-level";
 import {
   type RunningReplica,
   type StartReplicaOptions,
@@ -105,7 +107,7 @@ async function openReplica(
     snapshotCount: options.snapshotCount,
     quotaBytes: options.quotaBytes ?? QUOTA_BYTES,
     backup: options.backup,
-    note: (line) => log[line.includes("--quota-backend-bytes") ? "warn" : "info"]({ part: "replica" }, line),
+    note: (line) => log[noteLevel(line)]({ part: "replica" }, line),
     leaderChanged: (leader) => leaders.changed(leader),
   });
 }

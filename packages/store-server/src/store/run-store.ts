@@ -16,6 +16,7 @@ import { notifySystemd } from "@quorate/host/service-manager";
 import { isAtTerminal } from "@quorate/host/terminal";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { untilPublished } from "@quorate/replica";
+import { noteLevel } from "../replica/note-level.ts";
 import { openReplica, type ReplicaHooks } from "../replica/open-replica.ts";
 import type { OpenReplica } from "../replica/replica-control.ts";
 import { stageOf } from "./feature-gates.ts";
@@ -175,17 +176,13 @@ async function clusterOf(
   return { initialCluster: found, initialClusterToken: discovery.token };
 }
 
-/** The replica's messages that call for an operator. */
-const WARNINGS = /^refused member|--quota-backend-bytes|--force-new-cluster|quorate member update/;
-
 /** Logs a message of the replica. */
 function logNote(line: string, log: StoreLog): void {
   const caller = "quorate/replica";
   // Compat: etcd's log message for rejected peers, which operators search for.
   if (line.startsWith("a peer connection"))
     log.warn("rejected connection on peer endpoint", { caller, error: line });
-  else if (WARNINGS.test(line)) log.warn(line, { caller });
-  else log.info(line, { caller });
+  else log[noteLevel(line)](line, { caller });
 }
 
 function logReady(api: EtcdApi, log: StoreLog): void {
