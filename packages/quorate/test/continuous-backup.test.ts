@@ -1,4 +1,7 @@
+import { once } from "node:events";
 import { cp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { backupSettingsOf } from "@quorate/backup/backup-settings";
@@ -249,6 +252,43 @@ test.serial("the log is kept for a backlog; retention leaves a chain that verifi
   const [result] = await verify(t, url);
   t.like(result, { problems: [], gaps: [], latest: { keys: 101 } });
   t.true(result!.snapshots > 1);
+});
+
+/** The URL of an S3 bucket that lists the names of its uploads, and refuses to delete them. */
+async function bucketWithoutDelete(t: ExecutionContext): Promise<string> {
+  const keys = new Set<string>();
+  const server = createServer(async (request, response) => {
+    await once(request.resume(), "end");
+    const { pathname, searchParams } = new URL(request.url!, "http://s3");
+    const prefix = searchParams.get("prefix");
+    if (request.method === "PUT") keys.add(pathname.slice("/backups/".length));
+    else if (prefix !== null) {
+      const listed = [...keys].filter((key) => key.startsWith(prefix));
+      const contents = listed.map((key) => `<Contents><Key>${key}</Key></Contents>`).join("");
+      response.write(`<ListBucketResult><Name>backups</Name>${contents}</ListBucketResult>`);
+    } else if (request.method === "GET")
+      response.writeHead(404).write("<Error><Code>NoSuchKey</Code></Error>");
+    else response.writeHead(403).write("<Error><Code>AccessDenied</Code></Error>");
+    response.end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => server.close().closeAllConnections());
+  return `s3://backups?endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test.serial("snapshots go on where the bucket refuses to delete expired ones", async (t) => {
+  const { env } = process;
+  t.teardown(() => Object.assign(process, { env }));
+  // With these the SDK asks no other source for credentials.
+  const credentials = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret", AWS_PROFILE: "" };
+  process.env = { ...env, ...credentials, AWS_EC2_METADATA_DISABLED: "true" };
+  const url = await bucketWithoutDelete(t);
+  const { leader } = await cluster(t, 1, { url, snapshotIntervalMs: 40, retentionMs: 1 });
+  await until(async () => (await leader.put("busy")) && leader.backup().problem);
+  const { snapshotTime } = leader.backup();
+  await until(async () => (await leader.put("busy")) && leader.backup().snapshotTime! > snapshotTime!);
+  t.regex(leader.backup().problem!, /AccessDenied/);
+  await leader.stop();
 });
 
 test.serial(

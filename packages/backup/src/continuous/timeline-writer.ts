@@ -133,7 +133,7 @@ export class TimelineWriter {
 
   /** Deletes what has expired, and takes a snapshot if one is due. */
   async maintain(): Promise<void> {
-    const { replica, repository, settings } = this.#with;
+    const { repository } = this.#with;
     if (!this.head || this.#baseIndex !== undefined) return;
     const snapshots = await listSnapshots(repository.bucket, this.timeline);
     const newest = snapshots.at(-1);
@@ -142,8 +142,17 @@ export class TimelineWriter {
       return;
     }
     this.#noteSnapshots(snapshots.map(({ name }) => name));
-    // First, since a full bucket may take the snapshot only afterwards.
-    await this.#deleteExpired(snapshots);
+    try {
+      // First, since a full bucket may take the snapshot only afterwards.
+      await this.#deleteExpired(snapshots);
+    } finally {
+      // An object that can't be deleted must not leave every restore to replay all changes since.
+      await this.#uploadSnapshotIfDue(newest);
+    }
+  }
+
+  async #uploadSnapshotIfDue(newest: SnapshotInfo): Promise<void> {
+    const { replica, repository, settings } = this.#with;
     const isLost = (this.snapshotTime ?? 0) > newest.time;
     const isDue = Date.now() - newest.time >= settings.snapshotIntervalMs;
     if (!isLost && !(isDue && replica.store.appliedIndex > newest.index)) return;
