@@ -8,7 +8,6 @@ import { type JsonObject, notAcceptable, objectJson, parseJson, resourceNotFound
 import {
   type AggregatedSpec,
   loadDescriptions,
-  openApiV2Document,
   openApiV2Protobuf,
   openApiV2Text,
   openApiV3Paths,
@@ -156,11 +155,8 @@ export class OpenApiRoutes {
 
   async #makeProtobuf(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
     if (name === "v2.protobuf") {
-      const document = openApiV2Document(
-        this.#schema,
-        await loadDescriptions(this.#schema.differences),
-        others,
-      );
+      // From the text, which is built in slices: with many CRDs it takes seconds.
+      const document = parseJson((await this.#make("v2", others)).body.toString()) as JsonObject;
       return new CachedDocument(await finish(openApiV2Protobuf(document)), PROTOBUF.v2);
     }
     const { body } = await this.#document(name.replace(".protobuf", ""));
