@@ -80,6 +80,15 @@ func (w *watcher) start(timeouts bool, initial func(name []byte)) {
 	}
 }
 
+// An informer's 5 to 10 minutes. In a cluster that has run for long, some watches end in every second, so the
+// first timeouts are spread over the mean of that, after a minute for the initial events.
+func timeoutSeconds(isFirst bool) int {
+	if isFirst {
+		return 60 + rand.IntN(450)
+	}
+	return 300 + rand.IntN(300)
+}
+
 func (w *watcher) run(timeouts bool, initial func(name []byte), synced chan struct{}) {
 	handle := func(eventType string, metadata []byte) bool {
 		if eventType == "ERROR" {
@@ -118,7 +127,7 @@ func (w *watcher) run(timeouts bool, initial func(name []byte), synced chan stru
 		}
 		path := w.path + "&watch=true&allowWatchBookmarks=true"
 		if timeouts {
-			path += fmt.Sprint("&timeoutSeconds=", 300+rand.IntN(300))
+			path += fmt.Sprint("&timeoutSeconds=", timeoutSeconds(synced != nil))
 		}
 		if w.version == 0 {
 			path += watchList
