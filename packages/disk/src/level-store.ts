@@ -49,8 +49,13 @@ export interface LevelStoreOptions {
 
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
 const SYNC_KEY = Buffer.from([0xff]);
-/** LevelDB's default. A value of this size is nearly all of its block, so caching that serves no neighbour. */
-const BLOCK_BYTES = 4096;
+/**
+ * A block is compressed by itself, and with LevelDB's 4 KiB it has one pod. Three similar ones take half the
+ * space each, and are no slower to read; with 32 KiB they are.
+ */
+const BLOCK_BYTES = 16 << 10;
+/** A value of this size has few neighbours in its block, so caching that serves little. */
+const LARGE_VALUE_BYTES = 4096;
 const UNCACHED = { fillCache: false, keyEncoding: "buffer", valueEncoding: "buffer" } as const;
 /** A smaller state is read in about the time that a thread takes to start. */
 const LARGE_BYTES = 64 << 20;
@@ -160,6 +165,7 @@ export class LevelStore implements OrderedStore {
       valueEncoding: "buffer",
       writeBufferSize: options.writeBufferBytes ?? 8 * 1024 * 1024,
       cacheSize: options.cacheBytes ?? 8 * 1024 * 1024,
+      blockSize: BLOCK_BYTES,
       maxFileSize: options.tableBytes ?? tableBytesFor(0),
       maxOpenFiles: OPEN_TABLES_MAX,
     });
@@ -181,7 +187,7 @@ export class LevelStore implements OrderedStore {
       const sealed = this.#wasLarge
         ? this.#database.getSync(asBuffer(key), UNCACHED)
         : this.#database.getSync(asBuffer(key));
-      this.#wasLarge = sealed !== undefined && sealed.length >= BLOCK_BYTES;
+      this.#wasLarge = sealed !== undefined && sealed.length >= LARGE_VALUE_BYTES;
       return sealed && this.#unseal(key, sealed);
     } catch (error) {
       throw this.#errorOf(error, "reading the state in");
