@@ -35,7 +35,7 @@ test("the store's thread gets most room beside caches of a moderate size", (t) =
 });
 
 test("buffers count only where the heap is large, larger than they, and far from its limit", (t) => {
-  t.deepEqual(growthOf(450, 150), [45, true]);
+  t.deepEqual(growthOf(300, 100), [45, true]);
   t.false(growthOf(150, 10)[1]);
   t.false(growthOf(450, 500)[1]);
   t.false(growthOf(3000, 1500)[1]);
@@ -45,4 +45,9 @@ test("buffers count only where the heap is large, larger than they, and far from
 test("after large caches have loaded, the growth factor is not lowered before the next marking", (t) => {
   t.deepEqual(growthOf(380, 200, { hasLoadingLimit: true }), [300, true]);
   t.deepEqual(growthOf(380, 200), [40, true]);
+});
+
+test("a heap of a gigabyte and more grows by a fifth", (t) => {
+  t.deepEqual(growthOf(800, 400), [20, true]);
+  t.deepEqual(growthOf(2400, 1000), [20, true]);
 });

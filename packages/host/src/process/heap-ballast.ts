@@ -6,7 +6,7 @@
 import { BroadcastChannel } from "node:worker_threads";
 
 const CHANNEL = "quorate:heap-ballast";
-/** With a factor of 30 to 60 %, room for 40 to 90 MB of garbage. */
+/** With a factor of 20 to 60 %, room for 30 to 90 MB of garbage. */
 const BALLAST_BYTES = 128 << 20;
 
 /** Tells the threads that called `holdBallastOnRequest` whether to hold one. */

@@ -30,6 +30,8 @@ export const LARGE = { buffers: 96 << 20, heap: 192 << 20 } as const;
 const YOUNG_BYTES_MAX = 16 << 20;
 /** Left alone, V8 lets a large heap grow fourfold between collections. */
 const OLD_GROWTH_PERCENT = 60;
+/** Bound: at 5,000 nodes 60 % are 550 MB of garbage. With this, a collection is due every 40 s there. */
+const GARBAGE = { bytesMax: 208 << 20, percentMin: 20 } as const;
 /** What V8 chooses by itself while much is allocated, as when caches load. */
 const V8_GROWTH_PERCENT_MAX = 300;
 /** A store's data is off-heap, and its heap is so small that V8 would collect it twice a second. */
@@ -66,7 +68,10 @@ function growthPercent(state: HeapState): number {
   if (state.server === "store")
     return state.oldSpace <= STORE.heapBytesMax ? STORE.growthPercent : OLD_GROWTH_PERCENT;
   // The store's thread has a ballast then.
-  if (countsBuffers(state)) return 5 * Math.ceil((OLD_GROWTH_PERCENT * used) / (used + buffers) / 5);
+  if (countsBuffers(state)) {
+    const garbage = Math.min((OLD_GROWTH_PERCENT * used) / 100, GARBAGE.bytesMax);
+    return Math.max(GARBAGE.percentMin, 5 * Math.ceil((100 * garbage) / (used + buffers) / 5));
+  }
   // The API server's factor is set while its heap is being marked, and the store thread's at other times.
   if (state.isMarking) return OLD_GROWTH_PERCENT;
   // Bound: a collection without marking steps takes this factor for the main heap too.
