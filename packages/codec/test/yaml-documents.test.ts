@@ -14,7 +14,7 @@ test("scalars are what they are to Go, keys too", (t) => {
   t.is(JSON.stringify(read("on: a\n1.0:\n__proto__: {}")), '{"1":null,"true":"a","__proto__":{}}');
 });
 
-test("digits with a base prefix that no 64-bit integer holds stay a text, as hashes and addresses do", (t) => {
+test("digits with a base prefix stay a string beyond 64 bits, as in hashes and addresses", (t) => {
   const texts = [`0x${"5e".repeat(20)}`, "0x10000000000000000", "-0x8000000000000001", `0b${"1".repeat(65)}`];
   t.deepEqual(read(`[${texts}]`), texts);
   t.deepEqual(read("[0xffffffffffffffff, 0x7fffffffffffffff]"), [2 ** 64, 2n ** 63n - 1n]);

@@ -57,7 +57,7 @@ test("pages go over namespaces, and a limit that is just enough needs no second 
   t.is(whole.continue, undefined);
 });
 
-test("a list goes on from a token of kube-apiserver's watch cache, whose key begins with a slash", async (t) => {
+test("a list goes on from a token of kube-apiserver's cache, whose key begins with a slash", async (t) => {
   const { configMaps } = await openStores(t);
   await fill(configMaps, ["a", "b", "c"]);
   const { revision } = await configMaps.list({ namespace: "" });

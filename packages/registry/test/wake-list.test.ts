@@ -92,7 +92,7 @@ test("who comes to wait while others are woken is woken in the next round", asyn
   t.deepEqual([woken, late], [[1, 2], [2]]);
 });
 
-test("of the watchers of one label, a change wakes those of its namespace and of all namespaces", async (t) => {
+test("a change wakes the watchers of a label in its namespace and in all namespaces", async (t) => {
   const list = new WakeList(new ManualClock());
   let read: IndexValue = "web";
   const woken: string[] = [];
