@@ -38,6 +38,8 @@ export interface EncryptionOptions {
   readonly serverId?: string;
   /** Reads the file for reloads. */
   readonly source: ConfigurationSource;
+  /** Called with the settings in effect after each reload. */
+  readonly reloaded?: (settings: EncryptionSettings) => void;
 }
 
 /** An encrypted store. */
@@ -95,6 +97,7 @@ export async function openEncryption(
     for (const kv of inUse) kv.replaceRules(next);
     rules = next;
     clock.setTimer(GRACE_MS, () => former.close());
+    options.reloaded?.({ ...settings, ...file });
   };
   const reloader = settings.isReloaded
     ? new ReloadedFile({

@@ -1,15 +1,38 @@
 import { once } from "node:events";
-import { access, mkdtemp, readFile, rm } from "node:fs/promises";
+import { access, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { freePorts } from "@quorate/base/free-ports";
 import { shareOut } from "@quorate/server/share-out";
 import test, { type ExecutionContext } from "ava";
 import { type RunningCommand, runCommand, untilLine } from "./support/run-command.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
+const SECRETS = "/api/v1/namespaces/default/secrets";
 const CONNECTIONS_MAX = 50;
+
+/** The files that are reloaded, by flag; `name` tells their versions apart. */
+function configurations(name: string): Record<string, object> {
+  const apiVersion = "apiserver.config.k8s.io/v1";
+  const keys = [{ name, secret: Buffer.alloc(32, name).toString("base64") }];
+  return {
+    "encryption-provider-config": {
+      apiVersion,
+      kind: "EncryptionConfiguration",
+      resources: [{ resources: ["secrets"], providers: [{ aesgcm: { keys } }] }],
+    },
+    "authorization-config": {
+      apiVersion,
+      kind: "AuthorizationConfiguration",
+      authorizers: [{ type: "RBAC", name: "rbac" }],
+    },
+    "authentication-config": { apiVersion, kind: "AuthenticationConfiguration", jwt: [] },
+  };
+}
+
+const RELOADED = Object.keys(configurations("-"));
 
 interface Answer {
   readonly status: number;
@@ -32,6 +55,8 @@ class Member {
   /** It ends with `t` at the latest. */
   async start(t: { teardown(run: () => unknown): void }): Promise<RunningCommand> {
     const flags = {
+      ...Object.fromEntries(RELOADED.map((flag) => [flag, join(this.folder, flag)])),
+      "encryption-provider-config-automatic-reload": true,
       "data-dir": this.folder,
       "bind-address": "127.0.0.1",
       "secure-port": this.#port,
@@ -41,6 +66,21 @@ class Member {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
     this.#command = await untilLine(t, ["serve", ...args], /ready to serve requests/);
     return this.#command;
+  }
+
+  /** Replaces the reloaded files by a version of them, or by invalid ones. */
+  async configure(name: string | undefined): Promise<void> {
+    for (const [flag, content] of Object.entries(configurations(name ?? "-"))) {
+      const path = join(this.folder, flag);
+      await writeFile(`${path}.new`, name ? `# ${name}\n${JSON.stringify(content)}` : "{");
+      await rename(`${path}.new`, path);
+    }
+  }
+
+  /** Resolves once both workers have reloaded each file. */
+  async untilReloaded(): Promise<void> {
+    const isReload = (line: string) => /"worker":.*the changed file is in use/.test(line);
+    while (this.#command!.lines.filter(isReload).length < 2 * RELOADED.length) await delay(5);
   }
 
   /** Ends its process as a power cut would; resolves once all that it started have ended too. */
@@ -154,7 +194,10 @@ test.before(async () => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-workers-"));
   lifetime.teardown(() => rm(folder, { recursive: true, force: true }));
   member = new Member(folder, await freePorts(2));
+  await member.configure("first");
   await member.start(lifetime);
+  // Here, so that the wait for the reload passes during other tests.
+  await member.configure("second");
 });
 
 test.after.always(async () => {
@@ -244,6 +287,9 @@ test.serial("where the time of requests went is told of all workers by any", asy
 });
 
 test.serial("a worker that dies breaks its own connections only, and comes back", async (t) => {
+  await member.untilReloaded();
+  // For the next test: the new worker can't catch up by a reload of its own.
+  await member.configure(undefined);
   const [broken, kept] = await member.connectedToEach(t);
   const watch = watched(kept);
   await watch.ready;
@@ -259,8 +305,21 @@ test.serial("a worker that dies breaks its own connections only, and comes back"
   t.is((await call(back, "GET", "/readyz")).status, 200);
 });
 
+test.serial("a restarted worker has the configuration files that were last reloaded", async (t) => {
+  const [restarted, other] = await member.connectedToEach(t);
+  t.is((await call(restarted, "POST", SECRETS, { metadata: { name: "key" } })).status, 201);
+  t.is((await call(other, "GET", `${SECRETS}/key`)).status, 200);
+  const { text } = await call(other, "GET", "/metrics");
+  t.deepEqual(text.match(/(?<=^apiserver_)[a-z]+(?=_config_controller_last_config_info)/gm)?.sort(), [
+    "authentication",
+    "authorization",
+    "encryption",
+  ]);
+});
+
 test.serial("workers end with their member, whose next start minds nothing that was left", async (t) => {
   await member.kill();
+  await member.configure("second");
   const command = await member.start(lifetime);
   const session = await member.connected(t);
   t.is((await call(session, "GET", `${MAPS}/after-the-death`)).status, 200);

@@ -4,6 +4,7 @@ import type { ConfigurationSource } from "@quorate/config";
 import type { ObjectStores } from "@quorate/registry";
 import type { Connect } from "@quorate/webhook";
 import type { ServiceAccountTokens } from "../tokens/service-account-tokens.ts";
+import type { JwtSettings } from "./authentication-settings.ts";
 
 /** The dependencies of the authenticators. */
 export interface AuthenticationDependencies {
@@ -18,6 +19,8 @@ export interface AuthenticationDependencies {
   readonly source?: ConfigurationSource | undefined;
   /** Records the outcome of its reloads. */
   readonly reloads?: ReloadMeter;
+  /** Called with the settings in effect after each reload. */
+  readonly reloaded?: (settings: JwtSettings) => void;
   /** The proxy into the cluster's network; absent where there is none. */
   readonly connectInCluster?: Connect | undefined;
 }

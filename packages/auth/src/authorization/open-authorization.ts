@@ -43,6 +43,8 @@ export interface AuthorizationOptions {
   /** Reloads the file, where there is one, and what it refers to. */
   readonly source?: ConfigurationSource;
   readonly read?: (file: ConfigurationFile) => Promise<readonly AuthorizerSettings[]>;
+  /** Called with the settings in effect after each reload. */
+  readonly reloaded?: (settings: AuthorizationSettings) => void;
 }
 
 /** All of them as one authorizer. */
@@ -130,7 +132,7 @@ class ReloadedAuthorization implements RunningAuthorization {
   }
 
   #follow(): ReloadedFile | undefined {
-    const { clock, log, meter, serverId, source, read } = this.#options;
+    const { clock, log, meter, serverId, source, read, reloaded } = this.#options;
     const { file } = this.#settings;
     if (!file || !source || !read) return undefined;
     const metrics = new ConfigurationMetrics(meter, "authorization", hashText(serverId));
@@ -143,10 +145,12 @@ class ReloadedAuthorization implements RunningAuthorization {
       hash: file.hash,
       apply: async (changed) => {
         const { webhooks: former } = this.#current;
-        this.#current = this.#open(await read(changed));
+        const authorizers = await read(changed);
+        this.#current = this.#open(authorizers);
         clock.setTimer(GRACE_MS, () => {
           for (const webhook of former) webhook.close();
         });
+        reloaded?.({ ...this.#settings, authorizers, file: { ...file, hash: changed.hash } });
       },
       succeeded: (hash) => {
         metrics.reloaded(true);

@@ -4,6 +4,7 @@
  */
 
 import {
+  type AccessSettings,
   type ApiServerOptions,
   type ClientActivity,
   type FaultSource,
@@ -86,6 +87,8 @@ export interface ApiServerDependencies {
   readonly collectRequests?: () => Promise<readonly RequestRecord[]>;
   /** Writers and watchers of all processes. */
   readonly collectActivity?: () => Promise<readonly ClientActivity[]>;
+  /** Called after the reload of a configuration file with the part of the settings that has changed. */
+  readonly reloaded?: (access: AccessSettings) => void;
 }
 
 /** A listening API server, in this process or in workers. */
@@ -172,6 +175,7 @@ export async function openApiServer(
     node: new NodeAuthorizer(references, schema.gates),
     showsNames: schema.gates.hasChange("AuthorizerNamesInReasons"),
     ...authorizationSource(settings.access?.authorization),
+    reloaded: (authorization) => dependencies.reloaded?.({ authorization }),
   });
   const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log, metrics);
   const tracer =
@@ -196,7 +200,17 @@ export async function openApiServer(
   const { requestHeader } = authentication;
   const tokens =
     settings.serviceAccounts && (await openServiceAccountTokens({ ...settings.serviceAccounts, clock }, log));
-  const authenticators = await openAuthenticationOf(settings, { stores, clock, log, tokens }, metrics);
+  const authenticators = await openAuthenticationOf(
+    settings,
+    {
+      stores,
+      clock,
+      log,
+      tokens,
+      reloaded: (jwt) => dependencies.reloaded?.({ authentication: { ...authentication, jwt } }),
+    },
+    metrics,
+  );
   const page = settings.servesPage ? await import("../page/page-endpoints.ts") : undefined;
   const pageEndpoints = page?.pageEndpoints({ stores, clock, members }) ?? [];
   const revocationStatus: HostEndpoint = {

@@ -15,7 +15,7 @@ import type { ApiServerSettings } from "./api-server-settings.ts";
 /** Reloads --authentication-config on change, if it is given. */
 export function openAuthenticationOf(
   { access, egress, serverId }: ApiServerSettings,
-  dependencies: Pick<AuthenticationDependencies, "stores" | "clock" | "log" | "tokens">,
+  dependencies: Pick<AuthenticationDependencies, "stores" | "clock" | "log" | "tokens" | "reloaded">,
   metrics: MetricsRegistry,
 ): Promise<RunningAuthentication> {
   const settings = access?.authentication ?? {};

@@ -16,7 +16,8 @@ export async function openEncryptionOf(
     clock,
     log,
     metrics,
-  }: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "log" | "metrics">,
+    reloaded,
+  }: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "log" | "metrics" | "reloaded">,
 ): Promise<RunningEncryption | undefined> {
   const settings = access?.encryption;
   if (settings === undefined) return undefined;
@@ -32,6 +33,7 @@ export async function openEncryptionOf(
       serverId,
       meter: metrics,
       root: keyPrefix,
+      reloaded: (encryption) => reloaded?.({ encryption }),
     });
   } catch (error) {
     throw new CodedError("BAD_FLAGS", `${ENCRYPTION_FLAG} ${settings.path}: ${messageOf(error)}`);

@@ -4,7 +4,7 @@
  */
 import cluster, { type Worker } from "node:cluster";
 import { EventEmitter } from "node:events";
-import type { MetricsSet } from "@quorate/apiserver";
+import type { AccessSettings, MetricsSet } from "@quorate/apiserver";
 import { CodedError, startTimer } from "@quorate/base";
 import { closeLostHandovers } from "./lost-handovers.ts";
 import { RetainedCounts } from "./retained-counts.ts";
@@ -31,6 +31,8 @@ interface WorkerEvents {
   failed: [error: CodedError];
   /** It crashed, and is restarted after the backoff. */
   died: [how: string, pauseMs: number];
+  /** It has reloaded a configuration file, which changed this part of its settings. */
+  reloaded: [access: AccessSettings];
   /** It requests data collected from all workers. */
   collect: [what: Collected | Command, respond: (text: string | undefined) => void];
 }
@@ -150,6 +152,8 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
       this.emit("ready", message.port);
     } else if (message.type === "failed") {
       this.emit("failed", new CodedError(message.code, message.message));
+    } else if (message.type === "reloaded") {
+      this.emit("reloaded", message.access);
     } else if (message.type === "reported") {
       this.counts.metrics.reported(message.report.metrics);
       this.counts.slis.reported(message.report.slis);

@@ -3,7 +3,7 @@
  * cache, on the member's Kv over a socket. It ends with the member's process, and when the store's connection
  * ends; the member restarts it after an unexpected exit.
  */
-import type { ClientActivity, FlowView, RequestRecord } from "@quorate/apiserver";
+import type { AccessSettings, ClientActivity, FlowView, RequestRecord } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import { EventLoopDelay } from "@quorate/host/event-loop-delay";
@@ -74,7 +74,8 @@ async function start(settings: WorkerSettings): Promise<void> {
   const schema = await servedSchema(settings);
   const [clock, random] = [new SystemClock(), systemRandom()];
   const metrics = new MetricsRegistry();
-  const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
+  const reloaded = (access: AccessSettings) => void tell({ type: "reloaded", access });
+  const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics, reloaded });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix: settings.keyPrefix });
   const stores = openStores(settings, { kv, overrides, schema, clock, random, encryption, metrics, imports });
   closeStores = async () => {
@@ -99,6 +100,7 @@ async function start(settings: WorkerSettings): Promise<void> {
     collectRequests,
     collectActivity,
     members,
+    reloaded,
   });
   if (settings.isBootstrapped) handle.bootstrapDone();
   await tell({ type: "ready", port: handle.server.port });

@@ -56,6 +56,11 @@ export class ApiWorkers implements ApiServerHandle {
   readonly #ended = Promise.withResolvers<undefined>();
   readonly #listen: ApiServerSettings["listen"];
   #tls: ApiServerSettings["tls"];
+  /**
+   * Safety: a restarted worker begins with what was last reloaded. With the files as the member first read
+   * them it would encrypt by a retired key, and admit users who have lost their access.
+   */
+  #access: ApiServerSettings["access"];
   #renewedKeys: ServiceAccountKeys | undefined;
   #isBootstrapped = false;
   #isStopComing = false;
@@ -66,6 +71,7 @@ export class ApiWorkers implements ApiServerHandle {
     this.#host = host;
     this.#listen = settings.listen;
     this.#tls = settings.tls;
+    this.#access = settings.access;
     host.metrics.addProcessMetrics();
     const whole = pickApiServerSettings(settings);
     this.#workers = Array.from({ length: plan.count }, (_, index) => {
@@ -78,6 +84,7 @@ export class ApiWorkers implements ApiServerHandle {
         isBootstrapped: this.#isBootstrapped,
         ...whole,
         tls: this.#tls,
+        access: this.#access,
         limits: shareOut(settings.limits, { index, count: plan.count }),
         serviceAccounts: settings.serviceAccounts && { ...settings.serviceAccounts, ...this.#renewedKeys },
       }));
@@ -153,6 +160,9 @@ export class ApiWorkers implements ApiServerHandle {
     worker.on("failed", ({ message }) =>
       log("error", "an API worker can't serve", { worker: number, message }),
     );
+    worker.on("reloaded", (access) => {
+      this.#access = { ...this.#access, ...access };
+    });
     worker.on("died", (how, pauseMs) => {
       log("warn", "an API worker died and is started again", { worker: number, how, pauseMs });
     });

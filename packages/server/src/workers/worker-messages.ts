@@ -1,5 +1,6 @@
 /** The IPC messages between a member's process and its API workers. */
 import type {
+  AccessSettings,
   ClientActivity,
   FlowView,
   MetricsSet,
@@ -66,6 +67,8 @@ export type FromWorker =
   | { readonly type: "ready"; readonly port: number }
   /** It can't serve; its process ends after this. */
   | { readonly type: "failed"; readonly code: string; readonly message: string }
+  /** It has reloaded a configuration file; `access` has only the part that has changed. */
+  | { readonly type: "reloaded"; readonly access: AccessSettings }
   | { readonly type: "reported"; readonly id: number; readonly report: WorkerReport }
   /** Requests data of all workers, as a string; or a command for all, with "" as the response. */
   | { readonly type: "collect"; readonly id: number; readonly what: Collected | Command };

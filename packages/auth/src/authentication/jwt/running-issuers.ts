@@ -22,8 +22,9 @@ export interface RunningIssuers {
 /** Starts fetching their keys. */
 export function startIssuers(
   { configuration, algorithms, file }: JwtSettings,
-  { clock, log, tokens, serverId = "", source, reloads, connectInCluster }: AuthenticationDependencies,
+  dependencies: AuthenticationDependencies,
 ): RunningIssuers {
+  const { clock, log, tokens, serverId = "", source, reloads, reloaded, connectInCluster } = dependencies;
   const metrics = new JwtMetrics(serverId);
   const issuers = new JwtAuthenticators(configuration, { clock, log, algorithms, metrics, connectInCluster });
   const cache = new TokenCache(issuers, clock, { successMs: CACHE_TTL_MS, unknownMs: 0 });
@@ -36,13 +37,14 @@ export function startIssuers(
           name: "--authentication-config",
           source,
           hash: file.hash,
-          apply: async ({ content }) => {
+          apply: async ({ content, hash }) => {
             const next = readJwtConfiguration(content, [...(tokens?.issuers ?? [])]);
             if (!jsonEqual(objectIn(next, "anonymous"), objectIn(configuration, "anonymous"))) {
               throw new Error("anonymous: Forbidden: changed from initial configuration file");
             }
             await issuers.replace(next);
             cache.clear();
+            reloaded?.({ configuration: next, algorithms, file: { ...file, hash } });
           },
           succeeded: (hash) => {
             reloads?.reloaded(true);
