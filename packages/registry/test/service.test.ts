@@ -328,6 +328,45 @@ test("addresses come from the ServiceCIDRs once there are some", async (t) => {
   t.regex(stringIn((await create("a")).spec, "clusterIP"), /^10\.7\.0\./);
 });
 
+function serviceCidr(name: string, ...cidrs: string[]): KubernetesObject {
+  return { kind: "ServiceCIDR", apiVersion: "networking.k8s.io/v1", metadata: { name }, spec: { cidrs } };
+}
+
+test("another ServiceCIDR does not change the default family, whatever its name", async (t) => {
+  const { create, stores } = await openServices(t, { serviceCidrs: ["10.0.0.0/24", "fd00::/112"] });
+  const cidrs = stores.store("networking.k8s.io", "servicecidrs");
+  await cidrs.create(serviceCidr("kubernetes", "10.0.0.0/24", "fd00::/112"), context(""));
+  await cidrs.create(serviceCidr("extra", "fd01::/112", "10.1.0.0/24"), context(""));
+  t.deepEqual((await create("a")).spec?.ipFamilies, ["IPv4"]);
+  await cidrs.delete("", "kubernetes", {}, context(""));
+  t.deepEqual((await create("b")).spec?.ipFamilies, ["IPv4"]);
+});
+
+test("while no ServiceCIDR is ready, only a Service that needs an address is rejected", async (t) => {
+  const { create, services, stores } = await openServices(t);
+  const cidrs = stores.store("networking.k8s.io", "servicecidrs");
+  const cidr = serviceCidr("kubernetes", "10.0.0.0/24");
+  cidr.metadata.finalizers = ["networking.k8s.io/service-cidr-finalizer"];
+  await cidrs.create(cidr, context(""));
+  await create("old");
+  await cidrs.delete("", "kubernetes", {}, context(""));
+  for (const dryRun of [false, true]) {
+    const status = await refusal(t, services.create(service("a"), context("ns", "", { dryRun })));
+    t.regex(status.message ?? "", /range is full$/);
+  }
+  t.deepEqual((await create("headless", { clusterIP: "None" })).spec?.ipFamilies, ["IPv4"]);
+  await t.notThrowsAsync(services.update("ns", "old", () => service("old", NODE_PORT), context("ns")));
+});
+
+test("a Service keeps its address to itself after its IPAddress is deleted", async (t) => {
+  const { create, addresses, services } = await openServices(t);
+  await create("a", { clusterIP: "10.0.0.9" });
+  await addresses.delete("", "10.0.0.9", {}, context(""));
+  t.regex((await refusal(t, create("b", { clusterIP: "10.0.0.9" }))).message ?? "", /already allocated$/);
+  await services.delete("ns", "a", {}, context("ns"));
+  await t.notThrowsAsync(create("b", { clusterIP: "10.0.0.9" }));
+});
+
 test("addresses are written as RFC 5952 says", (t) => {
   // Only the address that is written so counts as free.
   for (const [cidr, address] of [

@@ -22,10 +22,12 @@ import { encodeStored } from "../cache/stored-bytes.ts";
 import type { CompanionWrite } from "../guarded-txn.ts";
 import { fillSystemMetadata } from "../object-names.ts";
 import type { WriteContext } from "../resource-store.ts";
-import { AddressRange } from "./address-range.ts";
+import { AddressRange, type IpFamily } from "./address-range.ts";
+import { HeldAllocations } from "./held-allocations.ts";
 import { familyOf, fillFamilies, keepsFamilies } from "./service-families.ts";
 
 const MANAGED_BY = "ipallocator.k8s.io";
+const DEFAULT_SERVICE_CIDR = "kubernetes";
 const SERVICE = { group: "", kind: "Service" };
 
 /** Options of the cluster IP allocator. */
@@ -35,7 +37,7 @@ export interface ServiceAddressesOptions {
   readonly serviceCidrs: ResourceCache;
   readonly random: Random;
   readonly gates: FeatureGates;
-  /** Used until there are ServiceCIDRs. */
+  /** --service-cluster-ip-range: the ranges until there are ServiceCIDRs. */
   readonly defaultCidrs: readonly string[];
 }
 
@@ -43,12 +45,15 @@ export interface ServiceAddressesOptions {
 export class ServiceAddresses {
   readonly #options: ServiceAddressesOptions;
   #ranges: readonly AddressRange[] = [];
+  /** The cluster's families, the default one first. */
+  #families: readonly IpFamily[] = [];
   #rangesRevision = -1;
-  /** Addresses of Services that another server stored without an IPAddress. */
-  #foreign: Map<string, string> | undefined;
+  /** A Service may lack its IPAddress: another server stored it without one, or a client deleted that. */
+  readonly #held: HeldAllocations<string>;
 
   constructor(options: ServiceAddressesOptions) {
     this.#options = options;
+    this.#held = new HeldAllocations(options.services, addressesOf);
   }
 
   /** Fills in families and addresses of `next`; returns the IPAddresses to write and to delete. */
@@ -61,13 +66,10 @@ export class ServiceAddresses {
     if (!next) return this.#release(taken, current);
     const { spec } = next;
     if (keepsFamilies(spec, current?.spec)) return [];
-    const ranges = this.#currentRanges();
-    const families = [...new Set(ranges.map((range) => range.family))];
-    const errors = fillFamilies(spec, current?.spec, families, this.#options.gates);
+    this.#readRanges();
+    const errors = fillFamilies(spec, current?.spec, this.#families, this.#options.gates);
     if (errors.length > 0) throw invalidObject(SERVICE, next.metadata.name ?? "", errors);
-    const added = hasAddresses(spec)
-      ? this.#take(next, firstNewPosition(current?.spec), ranges, context.dryRun)
-      : [];
+    const added = hasAddresses(spec) ? this.#take(next, firstNewPosition(current?.spec), context.dryRun) : [];
     const kept = new Set(addressesOf(spec));
     return [
       ...added.map((address) => this.#addressWrite(address, next, context)),
@@ -82,15 +84,15 @@ export class ServiceAddresses {
    * Allocates an address for each family from position `first` on; returns them. Compat: a dry run gets the
    * network's address, and may request one that is taken.
    */
-  #take(service: Service, first: number, ranges: readonly AddressRange[], dryRun: boolean): string[] {
+  #take(service: Service, first: number, dryRun: boolean): string[] {
     const { spec } = service;
     const { ipFamilies = [] } = spec;
     if (first >= ipFamilies.length) return [];
     const ips = ipFamilies.map((_, index) => spec.clusterIPs?.[index] ?? "");
     const added = ipFamilies.slice(first).map((family, offset) => {
-      const own = ranges.filter((range) => range.family === family);
+      const own = this.#ranges.filter((range) => range.family === family);
       const requested = ips[first + offset];
-      if (!requested) return dryRun ? own[0]!.cidr.split("/")[0]! : this.#findFree(service, own);
+      if (!requested) return dryRun && own[0] ? own[0].cidr.split("/")[0]! : this.#findFree(service, own);
       const why = this.#rejection(canonical(requested), own, dryRun);
       if (!why) return canonical(requested);
       const error = invalid("spec.clusterIPs", ips, `failed to allocate IP ${requested}: ${why}`);
@@ -121,25 +123,7 @@ export class ServiceAddresses {
   }
 
   #isTaken(address: string): boolean {
-    this.#foreign ??= this.#findForeign();
-    const { addresses, services } = this.#options;
-    if (addresses.tree.get(address)) return true;
-    const key = this.#foreign.get(address);
-    const holder = key === undefined ? undefined : services.tree.get(key);
-    return holder !== undefined && [...addressesOf(holder.decode().spec as ServiceSpec)].includes(address);
-  }
-
-  /** The key of the Service that holds each address. */
-  #findForeign(): Map<string, string> {
-    const { services, addresses } = this.#options;
-    const foreign = new Map<string, string>();
-    services.tree.visit("", undefined, (key, service) => {
-      for (const address of addressesOf(service.decode().spec as ServiceSpec)) {
-        if (!addresses.tree.get(address)) foreign.set(address, key);
-      }
-      return true;
-    });
-    return foreign;
+    return this.#options.addresses.tree.get(address) !== undefined || this.#held.has(address);
   }
 
   #addressWrite(address: string, service: Service, context: WriteContext): CompanionWrite {
@@ -177,20 +161,28 @@ export class ServiceAddresses {
     });
   }
 
-  /** The ranges of all ServiceCIDRs that are ready; read again when one has changed. */
-  #currentRanges(): readonly AddressRange[] {
+  /**
+   * Reads the ranges of all ServiceCIDRs that are ready, if one has changed. The families of the default
+   * ServiceCIDR, or else of the flag, come first, and stay configured while none of their ranges is ready.
+   */
+  #readRanges(): void {
     const { serviceCidrs, defaultCidrs } = this.#options;
-    if (this.#rangesRevision === serviceCidrs.changedAt) return this.#ranges;
+    if (this.#rangesRevision === serviceCidrs.changedAt) return;
     const cidrs: string[] = [];
-    serviceCidrs.tree.visit("", undefined, (_key, cached) => {
+    let primary = defaultCidrs;
+    serviceCidrs.tree.visit("", undefined, (name, cached) => {
       const object = cached.decode() as ServiceCIDR;
-      if (!object.metadata.deletionTimestamp && isReady(object)) cidrs.push(...(object.spec.cidrs ?? []));
+      if (object.metadata.deletionTimestamp) return true;
+      if (name === DEFAULT_SERVICE_CIDR) primary = object.spec.cidrs ?? defaultCidrs;
+      if (isReady(object)) cidrs.push(...(object.spec.cidrs ?? []));
       return true;
     });
     const texts = [...new Set(serviceCidrs.tree.size > 0 ? cidrs : defaultCidrs)];
     this.#ranges = texts.map((cidr) => new AddressRange(cidr));
+    this.#families = [
+      ...new Set([...primary, ...texts].map((cidr) => (cidr.includes(":") ? "IPv6" : "IPv4"))),
+    ];
     this.#rangesRevision = serviceCidrs.changedAt;
-    return this.#ranges;
   }
 }
 

@@ -10,7 +10,7 @@ import { internalError, invalid, invalidObject, objectJson, unclassified } from 
 import type { Service, ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 import type { CompanionWrite } from "../guarded-txn.ts";
-import { HeldPorts, portsOf } from "./held-ports.ts";
+import { HeldAllocations } from "./held-allocations.ts";
 import { bitmapWrite, type PortBitmap } from "./port-bitmap.ts";
 import type { PortRange } from "./port-range.ts";
 
@@ -42,11 +42,11 @@ export class ServicePorts {
   readonly #options: ServicePortsOptions;
   /** When each port was first seen in the bitmap without a Service. */
   readonly #unheldSince = new Map<number, number>();
-  readonly #held: HeldPorts;
+  readonly #held: HeldAllocations<number>;
 
   constructor(options: ServicePortsOptions) {
     this.#options = options;
-    this.#held = new HeldPorts(options.services, (port) => this.#unheldSince.delete(port));
+    this.#held = new HeldAllocations(options.services, portsOf, (port) => this.#unheldSince.delete(port));
   }
 
   /** Reads kube-apiserver's bitmap, if this write involves node ports. */
@@ -112,6 +112,13 @@ export class ServicePorts {
     }
     return leaked;
   }
+}
+
+/** The node ports of a Service, including its health check port. */
+function portsOf(spec: ServiceSpec | undefined): Set<number> {
+  if (!spec || !needsNodePort(spec)) return new Set();
+  const ports = [...(spec.ports ?? []).map(({ nodePort }) => nodePort), spec.healthCheckNodePort];
+  return new Set(ports.filter((port): port is number => Boolean(port)));
 }
 
 function involvesPorts(next: Service | undefined, current: Service | undefined): boolean {

@@ -1,42 +1,40 @@
-/** The node ports that stored Services hold, whichever server wrote them. */
-import { needsNodePort } from "@quorate/kinds";
+/** The cluster IPs or node ports that stored Services hold, whichever server wrote them. */
 import type { ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { CachedObject } from "../cache/cached-object.ts";
 import type { EventRing } from "../cache/event-ring.ts";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 
-/** The node ports of a Service, including its health check port. */
-export function portsOf(spec: ServiceSpec | undefined): Set<number> {
-  if (!spec || !needsNodePort(spec)) return new Set();
-  const ports = [...(spec.ports ?? []).map(({ nodePort }) => nodePort), spec.healthCheckNodePort];
-  return new Set(ports.filter((port): port is number => Boolean(port)));
-}
-
-/** An index of the Services' cache by node port. */
-export class HeldPorts {
+/** An index of the Services' cache by cluster IP or by node port. */
+export class HeldAllocations<Value> {
   readonly #services: ResourceCache;
-  readonly #onHeld: (port: number) => void;
-  /** The number of Services with each port: earlier releases could give a port out twice. */
-  readonly #counts = new Map<number, number>();
+  readonly #valuesOf: (spec: ServiceSpec | undefined) => Iterable<Value>;
+  readonly #onHeld: (value: Value) => void;
+  /** The number of Services with each value: earlier releases could give one out twice. */
+  readonly #counts = new Map<Value, number>();
   #unreadable = 0;
   #ring: EventRing | undefined;
   #sequence = 0;
 
-  /** `onHeld` is called for each port of each Service that is indexed. */
-  constructor(services: ResourceCache, onHeld: (port: number) => void) {
+  /** `onHeld` is called for each value of each Service that is indexed. */
+  constructor(
+    services: ResourceCache,
+    valuesOf: (spec: ServiceSpec | undefined) => Iterable<Value>,
+    onHeld: (value: Value) => void = () => {},
+  ) {
+    this.#valuesOf = valuesOf;
     this.#services = services;
     this.#onHeld = onHeld;
   }
 
-  /** False while a Service can't be read, so that its ports are unknown. */
+  /** False while a Service can't be read, so that its values are unknown. */
   get isComplete(): boolean {
     this.#catchUp();
     return this.#unreadable === 0;
   }
 
-  has(port: number): boolean {
+  has(value: Value): boolean {
     this.#catchUp();
-    return (this.#counts.get(port) ?? 0) > 0;
+    return this.#counts.has(value);
   }
 
   #catchUp(): void {
@@ -64,9 +62,11 @@ export class HeldPorts {
       this.#unreadable += change;
       return;
     }
-    for (const port of portsOf(service.valueAt("spec") as ServiceSpec | undefined)) {
-      this.#counts.set(port, (this.#counts.get(port) ?? 0) + change);
-      if (change > 0) this.#onHeld(port);
+    for (const value of this.#valuesOf(service.valueAt("spec") as ServiceSpec | undefined)) {
+      const count = (this.#counts.get(value) ?? 0) + change;
+      if (count > 0) this.#counts.set(value, count);
+      else this.#counts.delete(value);
+      if (change > 0) this.#onHeld(value);
     }
   }
 }
