@@ -47,3 +47,23 @@ test("the kubernetes service leads to the servers that hold a lease, and no long
   t.deepEqual(objectsIn(slice, "endpoints"), [{ addresses: ["10.1.0.2"], conditions: { ready: true } }]);
   await two.stop();
 });
+
+test("a server that starts on another port moves the Endpoints and the EndpointSlice there", async (t) => {
+  const plane = await controlPlane(t);
+  const leases = new Leases(new Set());
+  const start = async (port: number) => {
+    const member = new ServiceEndpoints(plane, { leases, address: "10.1.0.1", port });
+    t.teardown(() => member.stop());
+    member.start();
+    await member.settled();
+    const endpoints = await plane.find("", "endpoints", "default", "kubernetes");
+    const slice = await plane.find("discovery.k8s.io", "endpointslices", "default", "kubernetes");
+    for (const holder of [objectsIn(endpoints, "subsets")[0], slice])
+      t.deepEqual(objectsIn(holder, "ports"), [{ name: "https", port, protocol: "TCP" }]);
+    return member;
+  };
+  await (await start(6443)).stop();
+  await start(7443);
+  // As after a crash, the address is still listed.
+  await start(8443);
+});

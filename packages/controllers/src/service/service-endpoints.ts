@@ -32,6 +32,7 @@ export class ServiceEndpoints extends Periodic {
   readonly #options: ServiceEndpointsOptions;
   readonly #endpoints: ResourceStore;
   readonly #slices: ResourceStore;
+  #hasWrittenPort = false;
 
   constructor(context: ControllerContext, options: ServiceEndpointsOptions) {
     const { clock, log } = context;
@@ -74,19 +75,23 @@ export class ServiceEndpoints extends Periodic {
 
   async #write(addresses: readonly string[]): Promise<void> {
     const sorted = [...addresses].sort();
-    await this.#writeEndpoints(sorted);
-    await this.#writeSlice(sorted);
+    const [subset] = objectsIn(await this.#writeEndpoints(sorted), "subsets");
+    this.#hasWrittenPort = true;
+    await this.#writeSlice(sorted, subset ? objectsIn(subset, "ports") : [this.#port()]);
   }
 
-  async #writeEndpoints(addresses: readonly string[]): Promise<void> {
+  /** Returns the Endpoints as they are meant to be. */
+  async #writeEndpoints(addresses: readonly string[]): Promise<KubernetesObject> {
     const change = (endpoints: KubernetesObject): boolean => {
       const [subset, ...more] = objectsIn(endpoints, "subsets");
       const known = objectsIn(subset, "addresses").map(({ ip }) => ip);
       const isMarked = endpoints.metadata.labels?.[SKIP_MIRROR] === "true";
-      if (isMarked && more.length === 0 && isDeepStrictEqual(known, addresses)) return false;
+      // A member writes its port only at its start: members with different ports would take turns forever.
+      const stored = more.length === 0 ? objectsIn(subset, "ports") : [];
+      const ports = this.#hasWrittenPort && stored.length > 0 ? stored : [this.#port()];
+      const hasPorts = subset === undefined || isDeepStrictEqual(stored, ports);
+      if (isMarked && hasPorts && isDeepStrictEqual(known, addresses)) return false;
       endpoints.metadata.labels = { ...endpoints.metadata.labels, [SKIP_MIRROR]: "true" };
-      // The ports stay as the first member wrote them: members of one address may listen on several.
-      const ports = more.length === 0 && subset ? objectsIn(subset, "ports") : [this.#port()];
       endpoints["subsets"] =
         addresses.length === 0 ? [] : [{ addresses: addresses.map((ip) => ({ ip })), ports }];
       return true;
@@ -94,9 +99,10 @@ export class ServiceEndpoints extends Periodic {
     const found = await findObject(this.#endpoints, NAMESPACE, NAME, true);
     const { clock } = this.#context;
     if (found) {
-      if (change(found.decode()))
+      const wanted = found.decode();
+      if (change(wanted))
         await changeObject(this.#endpoints, clock, { namespace: NAMESPACE, name: NAME, change });
-      return;
+      return wanted;
     }
     const endpoints: KubernetesObject = {
       kind: "Endpoints",
@@ -105,17 +111,20 @@ export class ServiceEndpoints extends Periodic {
     };
     change(endpoints);
     await createIfAbsent(this.#endpoints, clock, endpoints);
+    return endpoints;
   }
 
-  async #writeSlice(addresses: readonly string[]): Promise<void> {
+  async #writeSlice(addresses: readonly string[], ports: readonly JsonObject[]): Promise<void> {
     const { clock } = this.#context;
     const addressType = addresses.length > 0 && addresses.every((ip) => ip.includes(":")) ? "IPv6" : "IPv4";
     const endpoints = addresses.map((ip) => ({ addresses: [ip], conditions: { ready: true } }));
     const change = (slice: KubernetesObject): boolean => {
       const isLabelled = slice.metadata.labels?.[SERVICE_NAME] === NAME;
-      if (isLabelled && isDeepStrictEqual(slice["endpoints"] ?? [], endpoints)) return false;
+      const hasPorts = isDeepStrictEqual(objectsIn(slice, "ports"), ports);
+      if (isLabelled && hasPorts && isDeepStrictEqual(slice["endpoints"] ?? [], endpoints)) return false;
       slice.metadata.labels = { ...slice.metadata.labels, [SERVICE_NAME]: NAME };
       slice["endpoints"] = endpoints;
+      slice["ports"] = [...ports];
       return true;
     };
     const found = await findObject(this.#slices, NAMESPACE, NAME, true);
@@ -133,10 +142,8 @@ export class ServiceEndpoints extends Periodic {
       apiVersion: "discovery.k8s.io/v1",
       metadata: { ...KUBERNETES_SERVICE },
       addressType,
-      ports: [this.#port()],
     };
     change(slice);
-    slice["endpoints"] = endpoints;
     await createIfAbsent(this.#slices, clock, slice);
   }
 }
