@@ -1,6 +1,7 @@
 import { builtinSchema } from "@quorate/kinds";
 import { stringIn } from "@quorate/object";
 import test from "ava";
+import { Bootstrap } from "../src/bootstrap/bootstrap.ts";
 import { startControllers } from "../src/start-controllers.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
@@ -42,6 +43,31 @@ test("a fresh cluster has the objects that kube-apiserver makes at its start", a
   const service = await plane.find("", "services", "default", "kubernetes");
   t.is(stringIn(service?.spec, "clusterIP"), "10.0.0.1");
   t.deepEqual(service?.metadata.labels, { component: "apiserver", provider: "kubernetes" });
+});
+
+test("the default ServiceCIDR gains the flag's second family; any other change is logged", async (t) => {
+  const plane = await controlPlane(t);
+  const warnings: string[] = [];
+  const startWith = async (serviceRanges: string) => {
+    const bootstrap = new Bootstrap(
+      { ...plane, log: (level, message) => void (level === "warn" && warnings.push(message)) },
+      {
+        authentication: { clientAuthority: AUTHORITY },
+        serviceRanges,
+        serviceAddress: "10.0.0.1",
+        securePort: 6443,
+      },
+    );
+    bootstrap.start();
+    await bootstrap.settled();
+    await bootstrap.stop();
+    return (await plane.find("networking.k8s.io", "servicecidrs", "", "kubernetes"))?.spec?.cidrs;
+  };
+  t.deepEqual(await startWith("10.0.0.1/24"), ["10.0.0.0/24"], "in canonical form");
+  t.deepEqual(await startWith("10.0.0.0/24,FD00:0::/112"), ["10.0.0.0/24", "fd00::/112"]);
+  t.deepEqual(warnings, []);
+  t.deepEqual(await startWith("10.0.0.0/16"), ["10.0.0.0/24", "fd00::/112"]);
+  t.regex(warnings.join(), /^--service-cluster-ip-range differs/);
 });
 
 test("APIServices are those of the versions that are served", async (t) => {

@@ -3,7 +3,7 @@
  * `kubernetes` Service, whose presence signals completion to the other members. Reconciled every minute, as
  * in kube-apiserver, so that deleted objects are recreated.
  */
-import { formatTime, type KubernetesObject } from "@quorate/object";
+import { formatTime, type KubernetesObject, stringsIn } from "@quorate/object";
 import type { ResourceStore } from "@quorate/registry";
 import type { ControllerContext } from "../controller.ts";
 import { removeFormerFlows } from "../flow/remove-former-flows.ts";
@@ -22,7 +22,7 @@ import { kubernetesService } from "./kubernetes-service.ts";
 import { removeExpiredPageAccounts } from "./page-accounts.ts";
 import { reconcileBootstrap } from "./reconcile-bootstrap.ts";
 import { removeUnservedVersions } from "./served-versions.ts";
-import { serviceRangeObject } from "./service-range.ts";
+import { addSecondFamily, serviceRangeObject } from "./service-range.ts";
 import { namespaceObject, SYSTEM_NAMESPACES } from "./system-namespaces.ts";
 
 /** The cluster-specific values in the bootstrap objects. */
@@ -44,6 +44,7 @@ const INTERVAL_MS = 60_000;
 export class Bootstrap extends Periodic {
   readonly #context: ControllerContext;
   readonly #options: BootstrapOptions;
+  #hasLoggedRanges = false;
 
   constructor(context: ControllerContext, options: BootstrapOptions) {
     const { clock, log } = context;
@@ -113,8 +114,23 @@ export class Bootstrap extends Periodic {
   async #ensureServiceRange(): Promise<void> {
     const object = serviceRangeObject(this.#options.serviceRanges);
     const store = this.#store("networking.k8s.io", "servicecidrs");
-    await createIfAbsent(store, this.#context.clock, structuredClone(object));
+    const { clock } = this.#context;
+    const { name = "" } = object.metadata;
+    await createIfAbsent(store, clock, structuredClone(object));
+    const wanted = stringsIn(object.spec, "cidrs");
+    const change = (current: KubernetesObject) => addSecondFamily(current, wanted);
+    const current = (await findObject(store, "", name, true))?.decode();
+    if (current && change(current)) await changeObject(store, clock, { namespace: "", name, change });
+    else if (current) this.#logOtherRanges(stringsIn(current.spec, "cidrs").join(), wanted.join());
     await this.#ensureStatus(store, object);
+  }
+
+  #logOtherRanges(stored: string, flag: string): void {
+    if (stored === flag || this.#hasLoggedRanges) return;
+    this.#hasLoggedRanges = true;
+    const message = "--service-cluster-ip-range differs from the ServiceCIDR kubernetes, which stays in use";
+    const fix = "restore the flag, or delete that ServiceCIDR and the Service default/kubernetes";
+    this.#context.log("warn", message, { flag, stored, fix });
   }
 
   async #ensureAuthenticationInfo(): Promise<void> {
