@@ -37,6 +37,8 @@ type Batch = ChainedBatch<Database, Buffer, Buffer>;
 export interface LevelStoreOptions {
   readonly writeBufferBytes?: number;
   readonly cacheBytes?: number;
+  /** Of one block of a table, before compression. */
+  readonly blockBytes?: number;
   /** Of one table on disk. */
   readonly tableBytes?: number;
   /** Called for each file and folder that a synced write has made durable. */
@@ -165,7 +167,7 @@ export class LevelStore implements OrderedStore {
       valueEncoding: "buffer",
       writeBufferSize: options.writeBufferBytes ?? 8 * 1024 * 1024,
       cacheSize: options.cacheBytes ?? 8 * 1024 * 1024,
-      blockSize: BLOCK_BYTES,
+      blockSize: options.blockBytes ?? BLOCK_BYTES,
       maxFileSize: options.tableBytes ?? tableBytesFor(0),
       maxOpenFiles: OPEN_TABLES_MAX,
     });

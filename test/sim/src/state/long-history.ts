@@ -41,7 +41,7 @@ const BATCH = 25;
  */
 const VALUE_BYTES = 3_982;
 /** Small tables: their ends are what matters. */
-const SIZES = { writeBufferBytes: 512 * 1024, tableBytes: 1024 * 1024 };
+const SIZES = { writeBufferBytes: 512 * 1024, blockBytes: 4096, tableBytes: 1024 * 1024 };
 
 /** What can't be compressed. */
 const NOISE = randomBytes(2 ** 20);
