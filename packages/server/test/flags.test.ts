@@ -31,7 +31,9 @@ test("values of flags are read, or rejected with what they should have been", (t
   t.deepEqual(urlList("https://10.0.0.1:2380/"), ["https://10.0.0.1:2380"]);
   t.throws(() => urlList("10.0.0.1:2380"), refused);
   t.is(addressRanges("10.0.0.0/16,fd00::/108"), "10.0.0.0/16,fd00::/108");
+  t.is(addressRanges("10.0.0.0/16, fd00::/108"), "10.0.0.0/16,fd00::/108");
   t.throws(() => addressRanges("10.0.0.0/33"), refused);
+  t.throws(() => addressRanges("10.0.0.0/24,10.1.0.0/24"), { message: /IPv4 and IPv6/ });
 });
 
 test("the kubernetes service takes the first address of its range", (t) => {

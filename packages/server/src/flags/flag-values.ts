@@ -104,7 +104,12 @@ export function addressRanges(text: string): string {
     if (!isRange) throw new InvalidArgumentError(`${range} must be a range like 10.0.0.0/24.`);
   }
   if (ranges.length > 2) throw new InvalidArgumentError("It must not be more than two ranges.");
-  return text;
+  if (ranges.length === 2 && ranges[0]!.includes(":") === ranges[1]!.includes(":")) {
+    throw new InvalidArgumentError(
+      "Two ranges must be IPv4 and IPv6. For more addresses create a ServiceCIDR.",
+    );
+  }
+  return ranges.join();
 }
 
 /** A number above 0, whole or not. */

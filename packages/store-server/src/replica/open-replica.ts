@@ -246,7 +246,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       },
     };
     if (listeners) listeners.follow(replica);
-    else void notePeerUrlChange(replica);
+    else void notePeerUrlChange(replica, settings.advertisePeerUrls ?? plan.peerUrls);
     return opened;
   } catch (error) {
     for (const close of closers) await close().catch(() => {});

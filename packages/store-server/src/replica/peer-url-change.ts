@@ -5,9 +5,9 @@
 import { hasCode } from "@quorate/base";
 import type { Replica } from "@quorate/replica";
 
-/** Logs a line if the membership has other peer URLs for the member than its options. Never rejects. */
-export async function notePeerUrlChange(replica: Replica): Promise<void> {
-  const given = textOf(replica.options.peerUrls);
+/** Logs a line if the membership has other peer URLs for the member than `advertised`. Never rejects. */
+export async function notePeerUrlChange(replica: Replica, advertised: readonly string[]): Promise<void> {
+  const given = textOf(advertised);
   const findOther = (): string | undefined => {
     const own = replica.state.membership.find(replica.id);
     return own && textOf(own.peerUrls) !== given ? textOf(own.peerUrls) : undefined;
@@ -19,7 +19,8 @@ export async function notePeerUrlChange(replica: Replica): Promise<void> {
   if (known === undefined || hasCode(error, "STOPPED")) return;
   replica.note(
     `the cluster has the peer URLs ${known} for this member, not ${given} of its flags: ` +
-      `to change them run "quorate member update ${replica.options.name} --new-peer-urls ${given}"`,
+      "correct --initial-advertise-peer-urls, or to change them run " +
+      `"quorate member update ${replica.options.name} --new-peer-urls ${given}"`,
   );
 }
 
