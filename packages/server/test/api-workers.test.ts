@@ -2,15 +2,22 @@
 /** What the member's process does for its API workers, which the test plays. */
 import cluster, { type Worker } from "node:cluster";
 import { EventEmitter, once } from "node:events";
+import { ManualClock } from "@quorate/base";
 import { MetricsRegistry } from "@quorate/metrics/registry";
 import test, { type ExecutionContext } from "ava";
 import type { ApiServerSettings } from "../src/member/api-server-settings.ts";
+import { ApiWorkerProcess } from "../src/workers/api-worker-process.ts";
 import { ApiWorkers } from "../src/workers/api-workers.ts";
-import type { Collected, Command, ToWorker } from "../src/workers/worker-messages.ts";
+import type { Collected, Command, ToWorker, WorkerSettings } from "../src/workers/worker-messages.ts";
 import type { WorkersPlan } from "../src/workers/workers-plan.ts";
 
 class FakeWorker extends EventEmitter {
-  readonly process = Object.assign(new EventEmitter(), { pid: 1, send: () => true });
+  readonly process = Object.assign(new EventEmitter(), {
+    pid: 1,
+    send: () => true,
+    kill: (signal: string) => this.emit("exit", null, signal),
+  });
+  hangs = false;
   readonly received: ToWorker[] = [];
   readonly #registry = new MetricsRegistry();
 
@@ -20,7 +27,9 @@ class FakeWorker extends EventEmitter {
 
   async send(message: ToWorker): Promise<void> {
     this.received.push(message);
-    if (message.type === "stop") this.emit("exit", 0);
+    if (this.hangs) return;
+    if (message.type === "ping") this.emit("message", { type: "pong" });
+    else if (message.type === "stop") this.emit("exit", 0);
     else if (message.type === "collected") this.emit("collected", message.text);
     else if (message.type === "report") {
       const metrics = await this.#registry.getMetricsAsJSON();
@@ -117,4 +126,34 @@ test.serial("counters and histograms outlast a worker, and gauges do not", async
       [3, 3, 1, 1],
     ],
   );
+});
+
+test.serial("a worker that does not respond for a minute is killed and restarted", async (t) => {
+  const [first, second] = [new FakeWorker(), new FakeWorker()];
+  const forks = [first, second];
+  const restarted = Promise.withResolvers<void>();
+  cluster.fork = () => {
+    if (forks.length === 1) restarted.resolve();
+    return forks.shift() as unknown as Worker;
+  };
+  const clock = new ManualClock();
+  const worker = new ApiWorkerProcess(1, clock, () => ({}) as WorkerSettings);
+  const deaths: string[] = [];
+  worker.on("died", (how) => deaths.push(how));
+  worker.start();
+  first.ready();
+  for (let stall = 0; stall < 3; stall++) {
+    first.hangs = true;
+    clock.advance(55_000);
+    first.hangs = false;
+    clock.advance(5_000);
+  }
+  t.deepEqual(deaths, []);
+  first.hangs = true;
+  clock.advance(65_000);
+  t.deepEqual(deaths, ["did not respond for 60 s, and was ended by SIGKILL"]);
+  await restarted.promise;
+  clock.advance(600_000);
+  await worker.stop(0);
+  t.deepEqual([deaths.length, worker.restarts], [1, 1]);
 });

@@ -1,11 +1,12 @@
 /**
  * Supervises one API worker: a process that gets connections of the shared port. After a crash it is
- * restarted, at once the first time and then with exponential backoff.
+ * restarted, at once the first time and then with exponential backoff. One that hangs is killed first.
  */
 import cluster, { type Worker } from "node:cluster";
 import { EventEmitter } from "node:events";
 import type { AccessSettings, MetricsSet } from "@quorate/apiserver";
-import { CodedError, startTimer } from "@quorate/base";
+import { type Clock, CodedError, startTimer } from "@quorate/base";
+import { HUNG_AFTER_MS, LivenessProbe } from "./liveness-probe.ts";
 import { closeLostHandovers } from "./lost-handovers.ts";
 import { RetainedCounts } from "./retained-counts.ts";
 import type {
@@ -45,6 +46,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     slis: new RetainedCounts(),
   };
   readonly #settings: () => WorkerSettings;
+  readonly #clock: Clock;
   readonly #reports = new Map<number, (report: WorkerReport | undefined) => void>();
   #worker: Worker | undefined;
   #ended: Promise<void> = Promise.resolve();
@@ -57,8 +59,9 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   #restarts = 0;
 
   /** `settings` is called at every start of a process. */
-  constructor(number: number, settings: () => WorkerSettings) {
+  constructor(number: number, clock: Clock, settings: () => WorkerSettings) {
     super();
+    this.#clock = clock;
     this.number = number;
     this.#settings = settings;
   }
@@ -82,12 +85,22 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     const worker = cluster.fork();
     this.#worker = worker;
     closeLostHandovers(worker);
-    worker.on("message", (message: FromWorker) => this.#hear(worker, message));
+    let hasHung = false;
+    const ping = () => this.#send(worker, { type: "ping" });
+    const probe = new LivenessProbe(this.#clock, ping, () => {
+      hasHung = true;
+      worker.process.kill("SIGKILL");
+    });
+    worker.on("message", (message: FromWorker) => {
+      probe.succeeded();
+      this.#hear(worker, message);
+    });
     this.#ended = new Promise((resolve) => {
       const end = (how: string) => {
         if (this.#worker !== worker) return;
         this.#worker = undefined;
-        this.#onEnd(how);
+        probe.stop();
+        this.#onEnd(hasHung ? `did not respond for ${HUNG_AFTER_MS / 1_000} s, and ${how}` : how);
         resolve();
       };
       worker.once("error", (error) => end(`could not be started: ${error.message}`));
@@ -158,7 +171,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
       this.counts.metrics.reported(message.report.metrics);
       this.counts.slis.reported(message.report.slis);
       this.#reports.get(message.id)?.(message.report);
-    } else {
+    } else if (message.type === "collect") {
       const { id, what } = message;
       this.emit("collect", what, (text) => {
         this.#send(worker, { type: "collected", id, text });

@@ -135,6 +135,7 @@ async function hear(message: ToWorker): Promise<void> {
   else if (message.type === "renew-keys") handle?.renewKeys(message.keys);
   else if (message.type === "reset-metrics") handle?.server.resetMetrics(message.set);
   else if (message.type === "set-verbosity") logger!.level = levelOfVerbosity(message.verbosity);
+  else if (message.type === "ping") await tell({ type: "pong" });
   else if (message.type === "report") await report(message.id, message.hasRequests);
   else if (message.type === "stop") await stop(message.graceMs);
   else {

@@ -11,7 +11,7 @@ import cluster from "node:cluster";
 import { fileURLToPath } from "node:url";
 import type { RunningApiServer, SetVerbosity } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, messageOf, SystemClock } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import { mergeMetrics } from "@quorate/metrics/merge";
@@ -76,7 +76,7 @@ export class ApiWorkers implements ApiServerHandle {
     const whole = pickApiServerSettings(settings);
     this.#workers = Array.from({ length: plan.count }, (_, index) => {
       const number = index + 1;
-      return new ApiWorkerProcess(number, () => ({
+      return new ApiWorkerProcess(number, new SystemClock(), () => ({
         number,
         socket: plan.socket,
         overrides: plan.overrides,

@@ -55,6 +55,7 @@ export type ToWorker =
   | { readonly type: "renew-tls"; readonly tls: Parameters<RunningApiServer["renewTls"]>[0] }
   | { readonly type: "renew-keys"; readonly keys: ServiceAccountKeys }
   | Command
+  | { readonly type: "ping" }
   /** Requests a report. */
   | { readonly type: "report"; readonly id: number; readonly hasRequests: boolean }
   /** The response to `collect`; without a string if that failed. */
@@ -65,6 +66,7 @@ export type ToWorker =
 /** From a worker. */
 export type FromWorker =
   | { readonly type: "ready"; readonly port: number }
+  | { readonly type: "pong" }
   /** It can't serve; its process ends after this. */
   | { readonly type: "failed"; readonly code: string; readonly message: string }
   /** It has reloaded a configuration file; `access` has only the part that has changed. */
