@@ -352,7 +352,7 @@ test("while no ServiceCIDR is ready, only a Service that needs an address is rej
   await cidrs.delete("", "kubernetes", {}, context(""));
   for (const dryRun of [false, true]) {
     const status = await refusal(t, services.create(service("a"), context("ns", "", { dryRun })));
-    t.regex(status.message ?? "", /range is full$/);
+    t.regex(status.message ?? "", /range is full; no IPv4 ServiceCIDR is ready/);
   }
   t.deepEqual((await create("headless", { clusterIP: "None" })).spec?.ipFamilies, ["IPv4"]);
   await t.notThrowsAsync(services.update("ns", "old", () => service("old", NODE_PORT), context("ns")));

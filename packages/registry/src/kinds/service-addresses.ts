@@ -92,7 +92,8 @@ export class ServiceAddresses {
     const added = ipFamilies.slice(first).map((family, offset) => {
       const own = this.#ranges.filter((range) => range.family === family);
       const requested = ips[first + offset];
-      if (!requested) return dryRun && own[0] ? own[0].cidr.split("/")[0]! : this.#findFree(service, own);
+      if (!requested)
+        return dryRun && own[0] ? own[0].cidr.split("/")[0]! : this.#findFree(service, family, own);
       const why = this.#rejection(canonical(requested), own, dryRun);
       if (!why) return canonical(requested);
       const error = invalid("spec.clusterIPs", ips, `failed to allocate IP ${requested}: ${why}`);
@@ -112,14 +113,16 @@ export class ServiceAddresses {
     return `the provided IP (${address}) is not in the valid range. The range of valid IPs is ${valid}`;
   }
 
-  #findFree(service: Service, ranges: readonly AddressRange[]): string {
+  #findFree(service: Service, family: string, ranges: readonly AddressRange[]): string {
     const isTaken = (address: string): boolean => this.#isTaken(address);
     for (const range of ranges) {
       const address = range.findFree(isTaken, this.#options.random);
       if (address !== undefined) return address;
     }
     const name = service.metadata.name ?? "";
-    throw internalError(`failed to allocate a serviceIP for Service "${name}": range is full`);
+    // Compat: kube-apiserver says "range is full" without any range, too.
+    const hint = ranges.length > 0 ? "" : `; no ${family} ServiceCIDR is ready, see kubectl get servicecidrs`;
+    throw internalError(`failed to allocate a serviceIP for Service "${name}": range is full${hint}`);
   }
 
   #isTaken(address: string): boolean {
