@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { SystemClock } from "@quorate/base";
 import { processDescriptors } from "@quorate/base/file-descriptors";
 import test from "ava";
 import { ApiWorkerProcess } from "../src/workers/api-worker-process.ts";
@@ -18,7 +19,7 @@ test("a connection on its way to a worker that dies is closed, and frees its slo
   const exec = fileURLToPath(new URL("./support/silent-worker.ts", import.meta.url));
   cluster.setupPrimary({ exec, args: [], execArgv: [] });
   boundHandovers();
-  const worker = new ApiWorkerProcess(1, () => ({}) as WorkerSettings);
+  const worker = new ApiWorkerProcess(1, new SystemClock(), () => ({}) as WorkerSettings);
   t.teardown(() => worker.kill());
   worker.start();
   const [, { port }] = await once(cluster, "listening");
