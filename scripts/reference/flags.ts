@@ -52,15 +52,11 @@ function byGroup(command: Command): Map<string, Option[]> {
 
 function table(options: readonly Option[]): string {
   const rows = options.map(({ flags, description, defaultValue, defaultValueDescription }) => {
-    const initial = defaultValueDescription ?? (defaultValue === undefined ? "" : shown(defaultValue));
+    const isEmpty = defaultValue === undefined || String(defaultValue) === "";
+    const initial = isEmpty ? "" : (defaultValueDescription ?? String(defaultValue));
     return `| \`${cell(flags)}\` | ${initial === "" ? "" : `\`${cell(initial)}\``} | ${cell(description)} |`;
   });
   return ["| flag | default | |", "|---|---|---|", ...rows, ""].join("\n");
-}
-
-function shown(value: unknown): string {
-  if (Array.isArray(value)) return value.join(",");
-  return typeof value === "object" ? "" : String(value);
 }
 
 /** `quorate store` reads its flags as etcd does. */

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import test from "ava";
+import type { Command } from "commander";
 import { makeProgram } from "../src/commands/program.ts";
 import { placesOf, SCRIPTS } from "../src/terminal/completion-scripts.ts";
 
@@ -22,4 +23,15 @@ test("bash completes what may come at a place", async (t) => {
   const { stdout, error } = spawnSync("bash", ["-c", `${script}\n${words}`], { encoding: "utf8" });
   if (error) t.pass("no bash on this machine");
   else t.is(stdout, "remove replace ");
+});
+
+test("--help shows no default as a JSON list or object, which the flag would not take", async (t) => {
+  const helpOf = (command: Command): string[] => [
+    command.helpInformation(),
+    ...command.commands.flatMap(helpOf),
+  ];
+  const text = helpOf(await makeProgram(undefined)).join("");
+  t.notRegex(text, /\(default:\s+[[{]/);
+  t.regex(text, /\(default:\s+30000-32767\)/);
+  t.regex(text, /\(default:\s+Hostname,InternalDNS,/);
 });

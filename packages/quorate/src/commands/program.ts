@@ -60,8 +60,12 @@ export async function makeProgram(asked: string | undefined, args: readonly stri
   return program;
 }
 
-/** Subcommands at every depth report usage errors as the program does. */
+/** Subcommands at every depth report usage errors as the program does, and show lists as they are typed. */
 function inherit(command: Command, program: Command): Command {
   for (const subcommand of command.commands) inherit(subcommand, program);
+  for (const option of command.options) {
+    const { defaultValue } = option;
+    if (Array.isArray(defaultValue)) option.defaultValueDescription ??= defaultValue.join(",") || "none";
+  }
   return command.configureOutput(program.configureOutput()).exitOverride();
 }

@@ -37,7 +37,13 @@ import { acceptGoSpellings } from "./go-spellings.ts";
 import { KUBELET_FLAGS, type KubeletFlags } from "./kubelet-flags.ts";
 import { JOIN_FLAGS, type JoinFlags, LOG_FLAGS, MEMBER_FLAGS } from "./member-flags.ts";
 import { PROXY_FLAGS, type ProxyFlags } from "./proxy-flags.ts";
-import { SERVING_FLAGS, type ServingFlags } from "./serving-flags.ts";
+import {
+  type PortRange,
+  portRange,
+  portRangeText,
+  SERVING_FLAGS,
+  type ServingFlags,
+} from "./serving-flags.ts";
 
 /** The parsed flags, as commander returns them. */
 export interface ServeFlags
@@ -332,6 +338,7 @@ export function addServeFlags(command: Command): Command {
       } else if (parse) option.argParser(parse as (text: string) => unknown);
       if (parse === duration && initial !== undefined)
         option.default(initial, formatDuration((initial as number) * NS_PER_MS));
+      else if (parse === portRange) option.default(initial, portRangeText(initial as PortRange));
       else if (initial !== undefined) option.default(initial);
       command.addOption(option);
       // Safety: an empty --data-dir is the current directory, where a member may have its data.

@@ -15,7 +15,8 @@ import type { MemberOptions } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, integer, list, texts } from "./flag-values.ts";
 
-type PortRange = NonNullable<MemberOptions["apiServer"]["nodePorts"]>;
+/** Inclusive. */
+export type PortRange = NonNullable<MemberOptions["apiServer"]["nodePorts"]>;
 
 /** The parsed flags, as commander returns them. */
 export interface ServingFlags {
@@ -99,8 +100,13 @@ function transportDirectives(text: string, before: readonly string[] | undefined
   throw new InvalidArgumentError("Each must be max-age=<seconds>, includeSubDomains or preload.");
 }
 
+/** As the flag takes it. */
+export function portRangeText({ first, last }: PortRange): string {
+  return `${first}-${last}`;
+}
+
 /** `30000-32767`, `30000+100` or one port. */
-function portRange(text: string): PortRange {
+export function portRange(text: string): PortRange {
   const [, from = "", sign = "", to = ""] = /^\s*(\d+)(?:([-+])(\d+))?\s*$/.exec(text) ?? [];
   if (from === "") throw new InvalidArgumentError("It must be a range like 30000-32767.");
   const first = Number(from);
@@ -186,7 +192,7 @@ export function nodePortsOf({
 }: ServingFlags): PortRange {
   const port = kubernetesServiceNodePort;
   if (port !== 0 && (port < range.first || port > range.last)) {
-    const text = `${range.first}-${range.last}`;
+    const text = portRangeText(range);
     badFlags(`--kubernetes-service-node-port ${port} is not in --service-node-port-range ${text}`);
   }
   return range;
