@@ -1,5 +1,5 @@
 import { builtinSchema } from "@quorate/kinds";
-import { stringIn } from "@quorate/object";
+import { type KubernetesObject, stringIn } from "@quorate/object";
 import test from "ava";
 import { Bootstrap } from "../src/bootstrap/bootstrap.ts";
 import { startControllers } from "../src/start-controllers.ts";
@@ -43,6 +43,39 @@ test("a fresh cluster has the objects that kube-apiserver makes at its start", a
   const service = await plane.find("", "services", "default", "kubernetes");
   t.is(stringIn(service?.spec, "clusterIP"), "10.0.0.1");
   t.deepEqual(service?.metadata.labels, { component: "apiserver", provider: "kubernetes" });
+});
+
+test("a default binding of another role is replaced, and the aggregation of roles restored", async (t) => {
+  const plane = await controlPlane(t);
+  const group = "rbac.authorization.k8s.io";
+  const create = (kind: string, metadata: KubernetesObject["metadata"], more: object) =>
+    plane.create(group, `${kind.toLowerCase()}s`, { apiVersion: `${group}/v1`, kind, metadata, ...more });
+  const ofAdmins = {
+    roleRef: { apiGroup: group, kind: "ClusterRole", name: "cluster-admin" },
+    subjects: [{ apiGroup: group, kind: "Group", name: "admins" }],
+  };
+  const annotations = { "rbac.authorization.kubernetes.io/autoupdate": "false" };
+  await create("ClusterRoleBinding", { name: "system:basic-user" }, ofAdmins);
+  await create("ClusterRoleBinding", { name: "system:discovery", annotations }, ofAdmins);
+  await create("ClusterRoleBinding", { name: "system:monitoring", finalizers: ["a.example/b"] }, ofAdmins);
+  const own = { matchLabels: { own: "true" } };
+  await create("ClusterRole", { name: "view" }, {});
+  await create("ClusterRole", { name: "edit" }, { aggregationRule: { clusterRoleSelectors: [own] } });
+  await create("ClusterRole", { name: "system:node" }, { aggregationRule: { clusterRoleSelectors: [own] } });
+  await start(t, plane).bootstrapped();
+
+  const binding = (name: string) => plane.find(group, "clusterrolebindings", "", name);
+  const replaced = await binding("system:basic-user");
+  t.is(stringIn(replaced?.["roleRef"], "name"), "system:basic-user");
+  t.deepEqual(replaced?.["subjects"], [{ apiGroup: group, kind: "Group", name: "system:authenticated" }]);
+  for (const kept of ["system:discovery", "system:monitoring"])
+    t.deepEqual((await binding(kept))?.["subjects"], ofAdmins.subjects, kept);
+  const ruleOf = async (name: string) =>
+    (await plane.find(group, "clusterroles", "", name))!["aggregationRule"];
+  const selectorOf = (name: string) => ({ matchLabels: { [`${group}/aggregate-to-${name}`]: "true" } });
+  t.deepEqual(await ruleOf("view"), { clusterRoleSelectors: [selectorOf("view")] });
+  t.deepEqual(await ruleOf("edit"), { clusterRoleSelectors: [own, selectorOf("edit")] });
+  t.is(await ruleOf("system:node"), undefined);
 });
 
 test("the default ServiceCIDR gains the flag's second family; any other change is logged", async (t) => {

@@ -1,7 +1,7 @@
 /**
  * Cluster bootstrap: creates the system namespaces, kube-apiserver's bootstrap objects, and last the
- * `kubernetes` Service, whose presence signals completion to the other members. Reconciled every minute, as
- * in kube-apiserver, so that deleted objects are recreated.
+ * `kubernetes` Service, whose presence signals completion to the other members. Reconciled every minute, so
+ * that deleted objects are recreated. Deviation: kube-apiserver reconciles RBAC only at its start.
  */
 import { formatTime, type KubernetesObject, stringsIn } from "@quorate/object";
 import type { ResourceStore } from "@quorate/registry";
@@ -78,13 +78,8 @@ export class Bootstrap extends Periodic {
   }
 
   async #ensureObject({ resource, object }: BootstrapObject): Promise<void> {
-    const { clock } = this.#context;
-    const { namespace = "", name = "" } = object.metadata;
     const store = this.#store(resource.group, resource.resource);
-    const found = await findObject(store, namespace, name, true);
-    const change = (current: KubernetesObject) => reconcileBootstrap(current, object);
-    if (!found) await createIfAbsent(store, clock, structuredClone(object));
-    else if (change(found.decode())) await changeObject(store, clock, { namespace, name, change });
+    await reconcileBootstrap(store, this.#context.clock, object);
     if (resource.hasStatus) await this.#ensureStatus(store, object);
   }
 

@@ -6,7 +6,6 @@
 import type { KubernetesObject } from "@quorate/object";
 import type { ControllerContext } from "../controller.ts";
 import { Periodic } from "../periodic.ts";
-import { changeObject, createIfAbsent, findObject } from "../write-as-server.ts";
 import { reconcileBootstrap } from "./reconcile-bootstrap.ts";
 
 const RBAC = "rbac.authorization.k8s.io";
@@ -25,11 +24,7 @@ function bindingOf(group: string): KubernetesObject {
 
 async function ensureBinding({ stores, schema, clock }: ControllerContext, group: string): Promise<void> {
   if (!schema.findResource(RBAC, "v1", "clusterrolebindings")) return;
-  const store = stores.store(RBAC, "clusterrolebindings");
-  const found = await findObject(store, "", NAME, true);
-  const change = (current: KubernetesObject) => reconcileBootstrap(current, bindingOf(group));
-  if (!found) await createIfAbsent(store, clock, bindingOf(group));
-  else if (change(found.decode())) await changeObject(store, clock, { namespace: "", name: NAME, change });
+  await reconcileBootstrap(stores.store(RBAC, "clusterrolebindings"), clock, bindingOf(group));
 }
 
 /** Binds `group` to `system:kubelet-api-admin` at its start, and restores the binding every minute. */
