@@ -118,7 +118,7 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   const claims = new ClaimAccess(authorizer, new ObjectLookup(stores), gates);
   const signing = new PodCertificateSigning(authorizer);
   const records = new CertificateRecordProtection(authorizer);
-  const escalation = rbac && new RoleEscalation(rbac, authorizer);
+  const escalation = rbac && new RoleEscalation(rbac, authorizer, stores);
   const privileges = options.allowsPrivileged === false ? new DenyPrivileged() : undefined;
   return new AdmissionChain(
     [privileges, access, claims, signing, ...plugins, escalation, records].filter((one) => one !== undefined),

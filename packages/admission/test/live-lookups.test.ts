@@ -1,19 +1,7 @@
 import type { LocalKv } from "@quorate/mvcc";
 import { account, pod } from "./support/admission-fixture.ts";
+import { lag } from "./support/lag.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
-
-/** The caches get their changes only when they ask the store whether there are any. */
-function lag(kv: LocalKv): void {
-  const [watch, barrier] = [kv.watch.bind(kv), kv.barrier.bind(kv)];
-  const held: (() => void)[] = [];
-  kv.watch = (request, sink) =>
-    watch(request, { ...sink, batch: (batch) => held.push(() => sink.batch(batch)) });
-  kv.barrier = async () => {
-    const revision = await barrier();
-    for (const deliver of held.splice(0)) deliver();
-    return revision;
-  };
-}
 
 const store = (kv: LocalKv, key: string, kind: string, more: object) => {
   const object = { kind, apiVersion: "v1", metadata: { name: "a", namespace: "default" }, ...more };

@@ -10,6 +10,7 @@ import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
 import { RoleEscalation } from "../src/rbac/role-escalation.ts";
 import { admin, openFixture } from "./support/admission-fixture.ts";
+import { lag } from "./support/lag.ts";
 import { rejectionOf } from "./support/with-fixture.ts";
 
 const API = "rbac.authorization.k8s.io/v1";
@@ -33,7 +34,8 @@ test("nobody grants more than they have, unless allowed to escalate or bind", as
   const roles = new RoleInformer(fixture.stores, new SystemClock(), silent);
   try {
     const rbac = new RbacAuthorizer(roles);
-    const escalation = new RoleEscalation(rbac, new AuthorizerList([new SuperuserAuthorizer(), rbac]));
+    const authorizer = new AuthorizerList([new SuperuserAuthorizer(), rbac]);
+    const escalation = new RoleEscalation(rbac, authorizer, fixture.stores);
     const write = async (object: KubernetesObject, user = ann, oldObject?: KubernetesObject) => {
       const operation = oldObject === undefined ? "CREATE" : "UPDATE";
       await escalation.mutate(fixture.request(object, { user, oldObject, operation }));
@@ -74,4 +76,29 @@ test("nobody grants more than they have, unless allowed to escalate or bind", as
     roles.stop();
     await fixture.close();
   }
+});
+
+test("the check sees the roles and bindings that another server has just written", async (t) => {
+  const fixture = await openFixture({ prepareKv: lag });
+  const roles = new RoleInformer(fixture.stores, new SystemClock(), silent);
+  t.teardown(() => {
+    roles.stop();
+    return fixture.close();
+  });
+  await roles.ready();
+  const rbac = new RbacAuthorizer(roles);
+  const escalation = new RoleEscalation(rbac, rbac, fixture.stores);
+  const write = (object: KubernetesObject) => escalation.mutate(fixture.request(object, { user: ann }));
+  const writeElsewhere = (object: KubernetesObject) =>
+    fixture.kv.put({
+      key: Buffer.from(`/registry/${object.kind.toLowerCase()}s/${object.metadata.name}`),
+      value: Buffer.from(JSON.stringify(object)),
+    });
+  await writeElsewhere(clusterRole("reader", ["get"], "pods"));
+  await writeElsewhere(bindingTo("reader"));
+  await t.notThrowsAsync(write(clusterRole("same", ["get"], "pods")));
+  await writeElsewhere(clusterRole("same", ["get"], "pods"));
+  await t.notThrowsAsync(write(bindingTo("same", "default")));
+  await writeElsewhere(clusterRole("same", ["*"], "*"));
+  t.is((await rejectionOf(t, () => write(bindingTo("same", "default")))).code, 403);
 });

@@ -23,6 +23,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
+import type { ObjectStores } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
@@ -38,10 +39,12 @@ export class RoleEscalation implements AdmissionPlugin {
   readonly name = "RoleEscalation";
   readonly #rbac: RbacAuthorizer;
   readonly #authorizer: Authorizer;
+  readonly #stores: ObjectStores;
 
-  constructor(rbac: RbacAuthorizer, authorizer: Authorizer) {
+  constructor(rbac: RbacAuthorizer, authorizer: Authorizer, stores: ObjectStores) {
     this.#rbac = rbac;
     this.#authorizer = authorizer;
+    this.#stores = stores;
   }
 
   concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
@@ -63,6 +66,7 @@ export class RoleEscalation implements AdmissionPlugin {
     // The name is the path's, and that of a POST has none.
     const name = request.verb === "create" ? "" : request.name;
     if (await this.#may(user, { verb: "escalate", resource: resource.resource, namespace, name })) return;
+    await this.#catchUp();
     this.#requireHeld(request, rulesOfRole(role));
     if (!aggregates(role) && !(oldObject !== undefined && aggregates(oldObject))) return;
     // Aggregation can gather anything, and can keep others from tightening a role.
@@ -78,9 +82,21 @@ export class RoleEscalation implements AdmissionPlugin {
     const name = stringIn(ref, "name");
     const resource = kind === "Role" ? "roles" : "clusterroles";
     if (await this.#may(user, { verb: "bind", resource, namespace, name })) return;
+    await this.#catchUp();
     const rules = this.#rbac.findRoleRules(kind, namespace, name);
     if (rules === undefined) throw notFound({ group: GROUP, resource: kind.toLowerCase() }, name);
     this.#requireHeld(request, rules);
+  }
+
+  /**
+   * Safety: kube-apiserver reads these rules from the store. A client that writes a role and then binds it
+   * may reach another member or API worker, whose cache has no such role yet, or its former rules.
+   */
+  async #catchUp(): Promise<void> {
+    const stores = this.#stores;
+    await Promise.all(
+      [...ROLES, ...BINDINGS].map((name) => stores.latest(stores.store(GROUP, name).resource)),
+    );
   }
 
   async #may(
