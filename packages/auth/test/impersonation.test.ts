@@ -111,6 +111,16 @@ test("an extra with an empty value takes a permission too, by the general verb",
   t.is((await impersonate(allowing("*").authorizer, ann, wanted, getPod)).constraint, "");
 });
 
+test("a constrained mode takes only extra keys that are domain-prefixed paths", async (t) => {
+  const constraintFor = async (key: string) => {
+    const wanted = { name: "bob", uid: "", groups: [], extra: { [key]: ["a"] } };
+    return (await impersonate(allowing("*").authorizer, ann, wanted, getPod)).constraint;
+  };
+  t.is(await constraintFor("example.com/a/b:c"), "impersonate:user-info");
+  for (const key of ["a", "/a", "a..b/c", "a.b/", "a.b/c d", "a.b/c?d", "a.b/C"])
+    t.is(await constraintFor(key), "", key);
+});
+
 test("a name that no service account or node can have is a user's", async (t) => {
   for (const name of ["system:serviceaccount:ns:Not_Valid", "system:node:a:b"]) {
     const { authorizer, asked } = allowing("*");

@@ -42,7 +42,8 @@ const NODE = /^system:node:(.+)$/;
 const ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
 /** From so many groups or extra values on, a permission on the name `*` stands for all of them. */
 const MANY = 4;
-const EXTRA_KEY = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?\/[^A-Z]+$/;
+/** A domain, and an HTTP path in lower case. */
+const EXTRA_KEY = /^([^/]+)\/[a-z0-9/\-._~%!$&'()*+,;=:]+$/;
 
 const WAYS: readonly Way[] = [
   {
@@ -162,10 +163,15 @@ function forbiddenParts({ groups, extra }: WantedUser): { resource: string; why:
   if (Object.values(extra).some((values) => values.includes(""))) {
     return { resource: "userextras", why: "impersonating the empty string value in extra is not allowed" };
   }
-  const key = Object.keys(extra).find((name) => !EXTRA_KEY.test(name));
+  const key = Object.keys(extra).find((name) => !isExtraKey(name));
   if (key === undefined) return undefined;
   const why = `impersonating an invalid key in extra is not allowed: ${JSON.stringify(key)}`;
   return { resource: "userextras", why: `${why} must be a domain-prefixed path in lower case` };
+}
+
+function isExtraKey(key: string): boolean {
+  const domain = EXTRA_KEY.exec(key)?.[1];
+  return domain !== undefined && checkDns1123Subdomain(domain).length === 0;
 }
 
 /** A permission for everything that is named. */
