@@ -94,6 +94,14 @@ test("a JSON patch that can't be decoded is a 400, one that can't be applied a 4
   t.regex(failed?.status.details?.causes?.[0]?.message ?? "", /remove operation|for path: '\/x'/);
 });
 
+test("only digits are a list's index within a path: an empty part does not name the first item", (t) => {
+  const replace = (index: string) =>
+    applyJsonPatch({ list: [{ a: 0 }, { a: 0 }] }, [{ op: "replace", path: `/list/${index}/a`, value: 1 }]);
+  for (const index of ["", " ", "0x1", "1.0", "1e0"])
+    t.is(t.throws(() => replace(index), { instanceOf: StatusError }, index)?.status.code, 422);
+  for (const index of ["1", "01", "+1", "-1"]) t.deepEqual(replace(index), { list: [{ a: 0 }, { a: 1 }] });
+});
+
 test("a JSON patch is bounded in operations and in what it copies", (t) => {
   const many = Array.from({ length: JSON_PATCH_OPERATIONS_MAX + 1 }, () => ({
     op: "test",

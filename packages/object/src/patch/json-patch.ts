@@ -20,6 +20,9 @@ export const JSON_PATCH_COPY_BYTES_MAX = 3 * 1024 * 1024;
 /** Bound: list items that all insertions and removals of one patch may shift. */
 const SHIFTED_ITEMS_MAX = 200_000_000;
 
+/** `Number` alone would read an empty part of a path as 0. */
+const INDEX = /^[-+]?[0-9]+$/;
+
 export interface JsonPatchOperation {
   readonly op: string;
   readonly path: string;
@@ -222,17 +225,16 @@ function requireShallow(value: JsonValue | undefined, path: string): void {
 
 function child(container: Container, key: string): JsonValue | undefined {
   if (!Array.isArray(container)) return Object.hasOwn(container, key) ? container[key] : undefined;
-  const index = Number(key);
-  return Number.isInteger(index) ? container.at(index) : undefined;
+  return INDEX.test(key) ? container.at(Number(key)) : undefined;
 }
 
 function arrayIndex(key: string, length: number, op: string, path: string): number {
-  const index = /^[-+]?[0-9]+$/.test(key) ? Number(key) : Number.NaN;
-  if (Number.isNaN(index)) {
+  if (!INDEX.test(key)) {
     throw new PatchFailure(
       `error in ${op} for path: '${path}': value was not a proper array index: '${key}'`,
     );
   }
+  const index = Number(key);
   if (index >= length || index < -length) {
     const why = `Unable to access invalid index: ${index}: invalid index referenced`;
     throw new PatchFailure(`error in ${op} for path: '${path}': ${why}`);
