@@ -17,13 +17,13 @@ export function ageCell(object: KubernetesObject, nowMs: number): string {
   return ageOf(object.metadata.creationTimestamp, nowMs);
 }
 
-/** `key=value,…` sorted by key, `<none>` where there are none. */
+/** `key=value,…` sorted as whole pairs, `<none>` where there are none. */
 export function formatLabels(labels: Readonly<Record<string, string>>): string {
   const keys = Object.keys(labels);
   if (keys.length === 0) return "<none>";
   return keys
-    .sort()
     .map((key) => `${key}=${labels[key]}`)
+    .sort()
     .join(",");
 }
 
