@@ -1,20 +1,18 @@
 /**
  * The state that `reset` restores. It records only the keys that have changed since, so a reset costs as much
- * as the test has written. A reset is a series of writes, which watchers see.
+ * as the test has written. A reset is one transaction, whose writes watchers see.
  */
-import { bytesOf, type Change, type Kv, type RequestOp, textOf } from "@quorate/mvcc";
+import { bytesOf, type Change, type LocalKv, type RequestOp, textOf } from "@quorate/mvcc";
 
-/** Bound: operations of a transaction. */
-const OPS_MAX = 1_000;
 const FIRST = Buffer.from([0]);
 
 /** The state at construction; it watches the store until that is closed. */
 export class Baseline {
-  readonly #kv: Kv;
+  readonly #kv: LocalKv;
   /** The original value by key; undefined: there was none, or it has a TTL (events). */
   readonly #former = new Map<string, Uint8Array | undefined>();
 
-  constructor(kv: Kv) {
+  constructor(kv: LocalKv) {
     this.#kv = kv;
     kv.watch(
       { key: FIRST, rangeEnd: FIRST, prevKv: true },
@@ -33,10 +31,10 @@ export class Baseline {
       const key = bytesOf(name);
       return value ? { op: "put", request: { key, value } } : { op: "delete-range", request: { key } };
     });
-    for (let from = 0; from < ops.length; from += OPS_MAX) {
-      await this.#kv.txn({ compare: [], success: ops.slice(from, from + OPS_MAX), failure: [] });
-    }
-    return ops.length > 0;
+    if (ops.length === 0) return false;
+    // `txn` limits operations and bytes, and controllers would act on the state between two smaller ones.
+    await this.#kv.propose({ op: "txn", request: { compare: [], success: ops, failure: [] } });
+    return true;
   }
 
   #note({ type, kv, prevKv }: Change): void {
