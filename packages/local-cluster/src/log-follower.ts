@@ -18,15 +18,14 @@ export class LogFollower {
 
   /** The lines that were written since the last call; none while there is no file. */
   async read(): Promise<string[]> {
-    const lines: string[] = [];
+    let lines: string[] = [];
     const now = await stat(this.#path).catch(absent);
     if (this.#file && now && (now.ino !== this.#inode || now.size < this.#offset!)) {
-      lines.push(...(await this.#rest(this.#file)));
+      lines = await this.#rest(this.#file);
       await this.close();
     }
     if (!this.#file && !(await this.#open())) return lines;
-    lines.push(...(await this.#rest(this.#file!)));
-    return lines;
+    return lines.concat(await this.#rest(this.#file!));
   }
 
   /** The next read starts at the beginning. */

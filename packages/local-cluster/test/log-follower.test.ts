@@ -19,3 +19,13 @@ test("a growing log is read line by line, each once, and on in the file that tak
   await writeFile(path, "four\n");
   t.deepEqual(await follower.read(), ["four"]);
 });
+
+test("a log may have more lines than a call has arguments", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-log-"));
+  t.teardown(() => rm(folder, { recursive: true, force: true }));
+  const path = join(folder, "m1.log");
+  await writeFile(path, "a\n".repeat(300_000));
+  const follower = new LogFollower(path);
+  t.is((await follower.read()).length, 300_000);
+  await follower.close();
+});
