@@ -170,3 +170,34 @@ test("faults match by group and subresource, and misspelt names are reported", a
     ["crds?", "edit?", "deployments.apps", "configmaps?"],
   );
 });
+
+test("a watch that has expired reports what was deleted meanwhile", async (t) => {
+  await using plane = await origin.fork();
+  const { client, faults } = plane;
+  for (const name of "ab") await client.create(named(name));
+  const query = { namespace: "default", fieldSelector: "metadata.name!=kube-root-ca.crt" };
+  const events = client.watch("v1", "ConfigMap", query);
+  const next = async () => {
+    const { type, object } = (await events.next()).value!;
+    return `${type} ${object.metadata.name}`;
+  };
+  t.deepEqual([await next(), await next()], ["ADDED a", "ADDED b"]);
+  faults.order({ fault: "stale-read", ms: 3_600_000, times: 1 });
+  for (const name of "ab") await client.delete(named(name));
+  await client.create(named("b"));
+  faults.order({ fault: "expired-watch", times: 1 });
+  faults.order({ fault: "dropped-watch", ms: 0, times: 1 });
+  t.deepEqual([await next(), await next()], ["DELETED b", "ADDED b"]);
+  t.is(await next(), "DELETED a");
+});
+
+test("an election ends with a reset", async (t) => {
+  await using plane = await origin.fork();
+  const { client, faults } = plane;
+  faults.order({ fault: "leader-change", ms: 20_000, times: 1 });
+  await t.throwsAsync(client.create(named("a")), { code: 504 });
+  await plane.reset();
+  const began = performance.now();
+  await client.create(named("a"));
+  t.true(performance.now() - began < 10_000);
+});

@@ -50,6 +50,8 @@ export interface FaultBookOptions {
   readonly checkResource: (resource: string) => void;
   /** Called for every rule that is added. */
   readonly ordered: (order: FaultOrder) => void;
+  /** Called when all rules are removed. */
+  readonly cleared: () => void;
 }
 
 interface Standing {
@@ -91,6 +93,7 @@ export class FaultBook implements Faults {
   clear(): void {
     this.#orders.clear();
     this.log.length = 0;
+    this.#options.cleared();
   }
 
   /** Counts a request, and returns its position among those of the same name, from 1. */

@@ -30,12 +30,15 @@ export class OrderedFaults {
   readonly #watches = new Map<FaultTarget, OpenWatch>();
   #electedAtMs = 0;
 
-  constructor(options: Omit<FaultBookOptions, "ordered">) {
+  constructor(options: Omit<FaultBookOptions, "ordered" | "cleared">) {
     this.#revision = options.revision;
     this.book = new FaultBook({
       ...options,
       ordered: ({ fault }) => {
         if (fault === "dropped-watch") this.#dropOpenWatches();
+      },
+      cleared: () => {
+        this.#electedAtMs = 0;
       },
     });
   }

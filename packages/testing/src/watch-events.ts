@@ -14,7 +14,14 @@ export interface ObjectEvent<T> {
 /** A line of a watch; the object of an ERROR is a Status. */
 interface SentEvent<T> {
   readonly type: ObjectEvent<T>["type"] | "BOOKMARK" | "ERROR";
-  readonly object: T & { metadata: { resourceVersion: string }; message?: string; code?: number };
+  readonly object: T & { metadata: Metadata; message?: string; code?: number };
+}
+
+interface Metadata {
+  readonly namespace?: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly resourceVersion: string;
 }
 
 const RETRY_MS = 20;
@@ -27,15 +34,30 @@ export async function* watchEvents<T>(
   isClosed: () => boolean,
 ): AsyncGenerator<ObjectEvent<T>, void> {
   let version = "";
+  /** The last event of each object that exists, as text, since the caller may change what it gets. */
+  const known = new Map<string, string>();
+  const eventIn = (line: string) => parseJson(line) as unknown as SentEvent<T>;
   while (!isClosed()) {
+    // Initial events don't tell of deletions: what is not among them is gone.
+    const missing = new Set(version === "" ? known.keys() : []);
     try {
       for await (const line of linesOf(await open(version))) {
-        const { type, object } = parseJson(line) as unknown as SentEvent<T>;
+        const { type, object } = eventIn(line);
         if (isClosed()) return;
         if (type === "ERROR") throw Object.assign(new Error(object.message), { code: object.code });
         // The initial events are in name order, not revision order; a bookmark ends them.
         if (version !== "" || type === "BOOKMARK") version = object.metadata.resourceVersion;
-        if (type !== "BOOKMARK") yield { type, object };
+        const key = `${object.metadata.namespace}/${object.metadata.name}`;
+        for (const other of type === "BOOKMARK" ? missing : missing.has(key) ? [key] : []) {
+          missing.delete(other);
+          const last = eventIn(known.get(other)!).object;
+          known.delete(other);
+          if (last.metadata.uid !== object.metadata.uid) yield { type: "DELETED", object: last };
+        }
+        if (type === "BOOKMARK") continue;
+        if (type === "DELETED") known.delete(key);
+        else known.set(key, line);
+        yield { type, object };
       }
     } catch (error) {
       const { code } = error as { code?: unknown };
