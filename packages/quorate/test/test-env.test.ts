@@ -1,4 +1,5 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,6 +44,22 @@ test("without a command, or with one that is not there, it says so", async (t) =
   const missing = await run(["--", "no-such-program-anywhere"]);
   t.is(missing.code, 127);
   t.regex(missing.err, /no-such-program-anywhere: there is no such program/);
+});
+
+const withScript = spawnSync("script", ["-qec", "true", "/dev/null"]).status === 0 ? test : test.skip;
+
+/** Sends test-env a SIGINT, as a terminal does, and then a SIGTERM; its exit code counts its own SIGINTs. */
+const COUNTS_INTERRUPTS = `
+  let count = 0;
+  process.on("SIGINT", () => count++).on("SIGTERM", () => setImmediate(() => process.exit(count)));
+  for (const signal of ["SIGINT", "SIGTERM"]) process.kill(process.ppid, signal);
+  setTimeout(() => process.exit(9), 60_000);
+`;
+
+withScript("a terminal's Ctrl-C, which reaches the command too, is not passed on", async (t) => {
+  const env = { ...process.env, SHELL: "/bin/sh", NODE: process.execPath, COMMAND, CODE: COUNTS_INTERRUPTS };
+  const line = 'exec "$NODE" "$COMMAND" test-env -- "$NODE" -e "$CODE"';
+  t.deepEqual(await once(spawn("script", ["-qec", line, "/dev/null"], { env }), "exit"), [0, null]);
 });
 
 /** Orders faults by chance, and prints the codes that it meets. */

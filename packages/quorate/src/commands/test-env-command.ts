@@ -10,6 +10,7 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import { KUBERNETES, versionText } from "@quorate/base/kubernetes-version";
+import { isAtTerminal } from "@quorate/host/terminal";
 import { readRelease } from "@quorate/server/effective-version";
 import { integer, list } from "@quorate/server/flag-values";
 import type { ServedApiFlags } from "@quorate/server/read-served-api";
@@ -34,6 +35,8 @@ interface TestEnvFlags extends ServedApiFlags {
 }
 
 const PASSED_ON = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** npm passes the terminal's Ctrl-C on, so it arrives twice. */
+const SAME_INTERRUPT_MS = 500;
 /** The shell's exit codes for a missing program and for death by signal. */
 const NOT_FOUND = 127;
 const SIGNALLED = 128;
@@ -46,7 +49,15 @@ function codeOfSignal(signal: NodeJS.Signals | null): number {
 function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   return new Promise((resolve, reject) => {
     const child: ChildProcess = spawn(command, args, { stdio: "inherit", env });
-    const forward = (signal: NodeJS.Signals) => child.kill(signal);
+    let interruptedAt: number | undefined;
+    const forward = (signal: NodeJS.Signals) => {
+      // The command has got the terminal's Ctrl-C itself, and test runners skip their cleanup at a second.
+      if (signal === "SIGINT" && isAtTerminal) {
+        interruptedAt ??= performance.now();
+        if (performance.now() - interruptedAt < SAME_INTERRUPT_MS) return;
+      }
+      child.kill(signal);
+    };
     for (const signal of PASSED_ON) process.on(signal, forward);
     const done = () => {
       for (const signal of PASSED_ON) process.off(signal, forward);
