@@ -3,9 +3,10 @@
  * time locks the data directory; members left by a killed command are waited for.
  */
 import { EventEmitter } from "node:events";
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { CodedError } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 import { ensureClusterCertificates } from "@quorate/cluster-pki/cluster-certificates";
 import { writeKubeconfig } from "@quorate/cluster-pki/kubeconfig";
 import type { DataDirectory } from "@quorate/disk";
@@ -38,12 +39,26 @@ interface LocalClusterEvents {
   leader: [member: string];
   died: [member: string, how: string, restartMs: number | undefined];
   failed: [member: string, message: string, code: string];
+  stopped: [member: string];
+}
+
+async function isInUse(path: string): Promise<boolean> {
+  const { DataDirectory } = await import("@quorate/disk");
+  try {
+    await (await DataDirectory.open({ path })).close({ asFound: true });
+    return false;
+  } catch (error) {
+    // The member reports any other error when it starts.
+    return hasCode(error, "DIRECTORY_LOCKED");
+  }
 }
 
 async function waitForLeftover({ dataDirectory }: MemberLayout): Promise<void> {
   const text = await readFile(join(dataDirectory, "member.pid"), "utf8").catch(() => "");
   const pid = Number(text.trim());
   if (!Number.isSafeInteger(pid) || pid <= 0) return;
+  // After a reboot, or in a new container, the pid may be another process's.
+  if (!(await isInUse(dataDirectory))) return;
   const limit = performance.now() + LEFTOVER_MS;
   while (performance.now() < limit) {
     try {
@@ -89,9 +104,11 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
       const file = await readClusterFile(clusterFile, options);
       const layout = layOut({ dataDirectory, ...file });
       for (const member of layout.members) await waitForLeftover(member);
+      // A cluster that exists keeps its ports.
+      const flags = existsSync(clusterFile) ? "--base-port and a new --data-dir" : "--base-port";
       for (const member of layout.members) {
-        await checkPortFree(member.host, member.securePort, "--base-port");
-        await checkPortFree(member.host, member.peerPort, "--base-port");
+        await checkPortFree(member.host, member.securePort, flags);
+        await checkPortFree(member.host, member.peerPort, flags);
       }
       const certificates = await ensureClusterCertificates({
         folder: layout.certificateFolder,
@@ -150,7 +167,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
 
   /**
    * Resolves once every member is ready or has failed, and a majority is ready. Throws CLUSTER_NOT_STARTED
-   * with the members' errors if too many have failed.
+   * with the members' errors if too many have failed or were stopped.
    */
   async untilReady(): Promise<void> {
     for (;;) {
@@ -166,7 +183,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
   }
 
   #untilChanged(): Promise<void> {
-    const events = ["ready", "failed", "died"] as const;
+    const events = ["ready", "failed", "died", "stopped"] as const;
     return new Promise((resolve) => {
       const changed = () => {
         for (const event of events) this.off(event, changed);
@@ -206,6 +223,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
       this.emit("leader", leader);
     });
     member.on("failed", (message, code) => this.emit("failed", name, message, code));
+    member.on("stopped", () => this.emit("stopped", name));
     member.on("died", (how, restartMs) => this.emit("died", name, how, restartMs));
   }
 }

@@ -39,6 +39,8 @@ interface MemberProcessEvents {
   failed: [message: string, code: string];
   /** It exited unexpectedly; `restartMs` is undefined if it is not restarted. */
   died: [how: string, restartMs: number | undefined];
+  /** It has ended as `stop` asked. */
+  stopped: [];
 }
 
 /** Starts, restarts and stops one member's process, and emits its events. */
@@ -126,6 +128,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
   async stop(isWholeCluster = false): Promise<void> {
     this.#stopping = true;
     clearTimeout(this.#restartTimer);
+    if (this.#state === "waiting") this.#onStopped();
     const child = this.#child;
     if (!child) return;
     // If all members stop, one that is not serving yet has nothing to drain.
@@ -150,9 +153,14 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
     }
   }
 
+  #onStopped(): void {
+    this.#state = "stopped";
+    this.emit("stopped");
+  }
+
   #onEnd(how: string, isOwnEnd: boolean): void {
     if (this.#stopping) {
-      this.#state = "stopped";
+      this.#onStopped();
       return;
     }
     if (isOwnEnd && ++this.#failedStarts >= FAILED_STARTS_MAX) {

@@ -3,21 +3,17 @@ import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LocalCluster } from "./local-cluster.ts";
-import { type LocalNodes, startLocalNodes } from "./nodes/start-local-nodes.ts";
+import { type LocalNodes, type LocalNodesOptions, startLocalNodes } from "./nodes/start-local-nodes.ts";
 
 /** Resolves once they are ready; they log to a file next to the members' logs. */
 export async function startNodesOf(
   { dataDirectory, layout }: LocalCluster,
-  count: number,
-  runsCommands: boolean,
-  realControllers = false,
+  options: Pick<LocalNodesOptions, "count" | "runsCommands" | "realControllers" | "version" | "signal">,
 ): Promise<LocalNodes> {
   const read = (name: string) => readFile(join(layout.certificateFolder, name), "utf8");
   const output = createWriteStream(join(dataDirectory, "logs", "nodes.log"), { flags: "a" });
   const nodes = await startLocalNodes({
-    count,
-    runsCommands,
-    realControllers,
+    ...options,
     urls: layout.members.map(({ endpoint }) => endpoint),
     authority: { certificate: await read("ca.crt"), key: await read("ca.key") },
     folder: join(dataDirectory, "nodes"),

@@ -17,6 +17,9 @@ export async function startWithProgress(cluster: LocalCluster, signal: AbortSign
         member.once("ready", done);
         // The reason is printed on a line of its own.
         member.once("failed", () => fail(new Error("it can't run")));
+        member.on("died", (_how, restartMs) => {
+          if (restartMs === undefined) fail(new Error("it stays down"));
+        });
       });
       return Promise.race([settled, stopped.then(() => task.skip("stopped"))]);
     },

@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import test, { type ExecutionContext } from "ava";
 import { FollowedProgram } from "./support/followed-program.ts";
@@ -137,4 +137,33 @@ test("a start that is refused says why in one line and ends, under npm start too
   const { code, said } = await runAsNpmStart("--data-dir", join(file, "data"));
   t.is(code, 1);
   t.regex(said, /^quorate: [^\n]*file[^\n]*\n$/);
+});
+
+test("a start goes on without a dead member, and stops before its real controllers are ready", async (t) => {
+  const { folder } = await place(t);
+  await mkdir(folder);
+  for (const name of ["kube-controller-manager", "kube-scheduler"]) {
+    await writeFile(join(folder, name), '#!/bin/sh\necho $$ > "$0.pid"\nexec sleep 100\n', { mode: 0o755 });
+  }
+  const flags = ["--no-restart", `--base-port=${await freeBasePort(20)}`, "--nodes=1", "--real-controllers"];
+  const child = spawn(process.execPath, [COMMAND, "cluster", "--data-dir", folder, ...flags], {
+    stdio: ["ignore", "pipe", "ignore"],
+    env: { ...process.env, PATH: folder + delimiter + process.env["PATH"] },
+  });
+  t.teardown(() => child.kill("SIGKILL"));
+  const pidIn = async (file: string) => {
+    while (child.exitCode === null) {
+      const pid = Number(await readFile(join(folder, file), "utf8").catch(() => ""));
+      if (pid > 0) return pid;
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+    throw new Error(`it has ended without ${file}`);
+  };
+  process.kill(await pidIn("m3/member.pid"), "SIGKILL");
+  const scheduler = await pidIn("kube-scheduler.pid");
+  // As when Ctrl-C has also ended the `tee` that reads it.
+  child.stdout.destroy();
+  child.kill("SIGINT");
+  t.deepEqual(await once(child, "exit", { signal: AbortSignal.timeout(30_000) }), [0, null]);
+  t.false(isAlive(scheduler));
 });

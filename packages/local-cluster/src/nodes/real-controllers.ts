@@ -19,6 +19,8 @@ export interface RealControllersOptions {
   readonly nodes: readonly string[];
   /** For their kubeconfigs and logs. */
   readonly folder: string;
+  /** Ends the wait for them; the caller still stops them. */
+  readonly signal?: AbortSignal | undefined;
   readonly log: Log;
 }
 
@@ -115,6 +117,7 @@ export async function startRealControllers(
   };
   try {
     for (const endMs = performance.now() + START_MS; !(await isStarted()); await delay(POLL_MS)) {
+      if (options.signal?.aborted) break;
       for (const component of components) await throwIfFailed(component);
       if (performance.now() < endMs) continue;
       const within = `within ${START_MS / 1000} s`;

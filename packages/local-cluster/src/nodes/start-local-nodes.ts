@@ -4,7 +4,6 @@
  */
 import { join } from "node:path";
 import type { Log } from "@quorate/base";
-import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import type { CertificateFiles, CertificateRequest } from "@quorate/cluster-pki/certificate-request";
 import type { RunningNode } from "@quorate/simulated-nodes";
 
@@ -24,6 +23,10 @@ export interface LocalNodesOptions {
   readonly runsCommands: boolean;
   /** kube-controller-manager and kube-scheduler from the PATH run in place of the built-in controllers. */
   readonly realControllers?: boolean;
+  /** The kubeletVersion that they report. */
+  readonly version: string;
+  /** Ends the wait for real controllers; the caller still stops the nodes. */
+  readonly signal?: AbortSignal;
   readonly log: Log;
 }
 
@@ -43,9 +46,9 @@ export function nodeCertificateRequest(name: string, hosts: readonly string[]): 
   };
 }
 
-/** Resolves once all of them are ready. */
+/** Resolves once all of them are ready; if it rejects, none is left running. */
 export async function startLocalNodes(options: LocalNodesOptions): Promise<LocalNodes> {
-  const { urls, authority, folder, runsCommands, realControllers = false, log } = options;
+  const { urls, authority, folder, runsCommands, realControllers = false, version, signal, log } = options;
   const [{ startNode, startWorkloads }, { issueCertificate }] = await Promise.all([
     import("@quorate/simulated-nodes"),
     import("@quorate/cluster-pki/ca"),
@@ -63,14 +66,20 @@ export async function startLocalNodes(options: LocalNodesOptions): Promise<Local
       name,
       runsCommands,
       log,
-      version: KUBERNETES_RELEASE,
+      version,
       folder: join(folder, name),
       api: accessOf(own),
       tls: { cert: own.certificate, key: own.key, clientCa: authority.certificate },
     });
   };
   const names = Array.from({ length: options.count }, (_, index) => `node-${index + 1}`);
-  const nodes = await Promise.all(names.map(start));
+  const starts = await Promise.allSettled(names.map(start));
+  const nodes = starts.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+  const failed = starts.find((one) => one.status === "rejected");
+  if (failed) {
+    await Promise.all(nodes.map((node) => node.stop()));
+    throw failed.reason;
+  }
   const manager = await issueCertificate(authority, {
     commonName: "quorate-workloads",
     organizations: ["system:masters"],
@@ -86,7 +95,7 @@ export async function startLocalNodes(options: LocalNodesOptions): Promise<Local
   };
   if (realControllers) {
     const { startRealControllers } = await import("./real-controllers.ts");
-    real = await startRealControllers({ access: accessOf(manager), nodes: names, folder, log }).catch(
+    real = await startRealControllers({ access: accessOf(manager), nodes: names, folder, signal, log }).catch(
       async (error: unknown) => {
         await stop();
         throw error;

@@ -1,12 +1,13 @@
 /** `quorate cluster`: a whole control plane on this machine, until Ctrl-C. */
 import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
+import { gitVersionOf, KUBERNETES } from "@quorate/base/kubernetes-version";
 import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
 import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
 import { MEMBERS_MAX } from "@quorate/local-cluster/cluster-layout";
 import { renderCluster, renderLostMajority } from "@quorate/local-cluster/cluster-report";
 import type { LocalCluster } from "@quorate/local-cluster/local-cluster";
-import { NODES_MAX } from "@quorate/local-cluster/start-local-nodes";
+import { type LocalNodes, NODES_MAX } from "@quorate/local-cluster/start-local-nodes";
 import { startNodesOf } from "@quorate/local-cluster/start-nodes-of";
 import { startWithProgress } from "@quorate/local-cluster/start-progress";
 import { BACKUP_FLAGS, type BackupFlags, backupArgs } from "@quorate/server/backup-flags";
@@ -60,6 +61,8 @@ function reportChanges(cluster: LocalCluster): void {
 
 async function runCluster(serveArgs: readonly string[], flags: ClusterFlags): Promise<void> {
   const stopping = untilAskedToStop();
+  // The terminal, or the reader of a pipe, may be gone: what was started must still be stopped.
+  for (const output of [process.stdout, process.stderr]) output.on("error", () => {});
   try {
     await runUntilAsked(stopping, [...servedApiArgs(flags), ...backupArgs(flags), ...serveArgs], flags);
   } finally {
@@ -73,13 +76,12 @@ async function runUntilAsked(
   serveArgs: readonly string[],
   flags: ClusterFlags,
 ): Promise<void> {
-  if (serveArgs.length > 0) {
-    // Members write their warnings to their log files, where nobody would look for a misspelt gate.
-    await readServedApi(
-      (await import("@quorate/server/check-serve-args")).checkServeArgs(serveArgs),
-      sayTrouble,
-    );
-  }
+  // Members write their warnings to their log files, where nobody would look for a misspelt gate.
+  const { featureGates } = await readServedApi(
+    serveArgs.length > 0 ? (await import("@quorate/server/check-serve-args")).checkServeArgs(serveArgs) : {},
+    sayTrouble,
+  );
+  if (flags.runCommands && !flags.nodes) sayTrouble("--run-commands has no effect without --nodes");
   if (flags.realControllers && !flags.nodes)
     throw new CodedError("BAD_FLAGS", "--real-controllers needs --nodes");
   const warnsOfGaps =
@@ -106,15 +108,21 @@ async function runUntilAsked(
     (await import("@quorate/local-cluster/replace-lost")).replaceLostMembers(cluster, say, sayTrouble);
   }
   const givenUp = new AbortController();
-  let stopNodes: (() => Promise<void>) | undefined;
+  let nodes: LocalNodes | undefined;
   void stopping.asked.then(() => givenUp.abort());
+  stopping.onSecond(() => void cluster.kill());
   try {
     await startWithProgress(cluster, givenUp.signal);
+    if (flags.nodes && !givenUp.signal.aborted) {
+      nodes = await startNodesOf(cluster, {
+        count: flags.nodes,
+        runsCommands: flags.runCommands,
+        realControllers: flags.realControllers,
+        version: gitVersionOf(featureGates?.version?.release ?? KUBERNETES.minor),
+        signal: givenUp.signal,
+      });
+    }
     if (!givenUp.signal.aborted) {
-      const nodes = flags.nodes
-        ? await startNodesOf(cluster, flags.nodes, flags.runCommands, flags.realControllers)
-        : undefined;
-      stopNodes = nodes?.stop;
       const hasPage = !serveArgs.includes("--ui=false") && cluster.members[0]?.state === "ready";
       const link = hasPage ? await linkForTerminal(cluster.layout.kubeconfigFile) : undefined;
       say(renderCluster(cluster, nodes?.names, link));
@@ -130,8 +138,7 @@ async function runUntilAsked(
     const why = hasCode(error, "CLUSTER_NOT_STARTED") ? renderLostMajority(cluster) : failureLine(error);
     if (why) sayTrouble(why);
   }
-  stopping.onSecond(() => void cluster.kill());
-  await stopNodes?.();
+  await nodes?.stop();
   cluster.removeAllListeners();
   await cluster.stop();
   say("Stopped.");
