@@ -12,7 +12,7 @@ import type { Warn } from "./check-fields.ts";
 import { parseResourceName } from "./fault-order.ts";
 import { type Manifest, readManifests } from "./manifests.ts";
 import { type ControlPlane, WEBHOOK_PORT, type Webhooks } from "./plane.ts";
-import type { PlainObject } from "./plane-client.ts";
+import { ApiError, type PlainObject } from "./plane-client.ts";
 import { responseOf, type TestWebhook, type WebhookPhase, type WebhookRequest } from "./test-webhook.ts";
 
 interface WebhookPlace {
@@ -20,6 +20,8 @@ interface WebhookPlace {
   readonly port: number | undefined;
   readonly atStop: (end: () => unknown) => void;
   readonly warn: Warn;
+  /** The Kubernetes release that charts are rendered for. */
+  readonly release: string;
   /** Warns of mistakes in a webhook that is otherwise valid. */
   readonly check: (hook: TestWebhook) => void;
 }
@@ -41,7 +43,7 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
   for (const one of [given].flat()) {
     const isManifest = typeof one === "string" || one instanceof URL || "kind" in one || "chart" in one;
     const objects = isManifest
-      ? await readManifests(one as Manifest, place.warn)
+      ? await readManifests(one as Manifest, place.warn, place.release)
       : await serve(plane, one as TestWebhook, place);
     const configurations = objects.filter(({ kind }) => Object.values(KINDS).includes(kind));
     if (configurations.length === 0)
@@ -51,7 +53,12 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
         ...hook,
         clientConfig: led(hook),
       }));
-      await client.create({ ...configuration, webhooks });
+      const metadata = { ...configuration.metadata, resourceVersion: undefined };
+      // The same install.yaml or chart may be among the `objects`.
+      await client.create({ ...configuration, metadata, webhooks }).catch((error: unknown) => {
+        if (!(error instanceof ApiError && error.reason === "AlreadyExists")) throw error;
+        return client.patch(configuration, { webhooks });
+      });
     }
     if (isManifest) await leadConversions(plane, led);
   }

@@ -38,7 +38,7 @@ export async function startControlPlane(given: ControlPlaneOptions = {}): Promis
     kv: await LocalKv.open({ clock }),
     clock,
     served,
-    fill: (plane) => fillPlane(plane, options),
+    fill: (plane, release) => fillPlane(plane, options, release),
   });
 }
 

@@ -12,10 +12,17 @@ import { grantsOf } from "./test-users.ts";
 import { untilEstablished } from "./until-established.ts";
 
 /** Resolves once the controllers are idle. An ApiError names the object that was rejected. */
-export async function fillPlane(plane: ControlPlane, options: ControlPlaneOptions): Promise<void> {
+export async function fillPlane(
+  plane: ControlPlane,
+  options: ControlPlaneOptions,
+  release: string,
+): Promise<void> {
   const warn = warnerOf(options);
   const create = (object: PlainObject) => createFixture(plane, object, warn);
-  const given = [...(await readCrds(options.crds, warn)), ...(await readManifests(options.objects, warn))];
+  const given = [
+    ...(await readCrds(options.crds, warn, release)),
+    ...(await readManifests(options.objects, warn, release)),
+  ];
   // A chart may be listed both for its CRDs and for its objects.
   const crds = new Map(given.filter(isCrd).map((one) => [one.metadata.name ?? "", one]));
   for (const crd of crds.values()) await create(crd);

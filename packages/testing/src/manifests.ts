@@ -2,6 +2,7 @@
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { messageOf, textOfFile } from "@quorate/base";
+import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import { fieldOf, parseJson } from "@quorate/object";
 import { checkFields, type Warn, warnOnStderr } from "./check-fields.ts";
 import { rejectManifest as fail, type ManifestFile, manifestFiles } from "./manifest-files.ts";
@@ -31,6 +32,8 @@ const CHART_CRDS = /^(charts\/[^/]+\/)*crds\//;
 const CHART_TEMPLATES = /^(charts\/[^/]+\/)*templates\//;
 
 const FILES = new WeakMap<object, string>();
+/** Files that were joined keep their byte order marks. */
+const INNER_MARK = /^(---.*\r?\n)\ufeff/gm;
 const STRING_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
 
 /** Names an object in messages, with the file that it was read from. */
@@ -44,14 +47,18 @@ export function isCrd({ kind }: PlainObject): boolean {
   return kind === CRD_KIND;
 }
 
-/** All objects in order, with Lists flattened. Throws BAD_MANIFEST that names file and fix. */
+/**
+ * All objects in order, with Lists flattened and charts rendered for the Kubernetes `release`. Throws
+ * BAD_MANIFEST that names file and fix.
+ */
 export async function readManifests(
   given: Manifest | readonly Manifest[] = [],
   warn: Warn = warnOnStderr,
+  release = KUBERNETES_RELEASE,
 ): Promise<PlainObject[]> {
   const parts: PlainObject[][] = [];
   for (const one of [given].flat()) {
-    const objects = await read(one, false, warn);
+    const objects = await read(one, false, warn, release);
     if (objects.length === 0) warn(`${nameOf(one) ?? "a List"} has no objects in it`);
     parts.push(objects);
   }
@@ -62,10 +69,11 @@ export async function readManifests(
 export async function readCrds(
   given: Manifest | readonly Manifest[] = [],
   warn: Warn = warnOnStderr,
+  release = KUBERNETES_RELEASE,
 ): Promise<PlainObject[]> {
   const out: PlainObject[] = [];
   for (const one of [given].flat()) {
-    const found = (await read(one, true, warn)).filter(isCrd);
+    const found = (await read(one, true, warn, release)).filter(isCrd);
     const fix = "other objects belong in objects, and a chart may need { chart, values }";
     if (found.length === 0) fail(`crds: ${nameOf(one) ?? "an object"} has no ${CRD_KIND}; ${fix}`);
     out.push(...found);
@@ -80,7 +88,7 @@ function nameOf(one: Manifest): string | undefined {
   return typeof name === "string" ? name : undefined;
 }
 
-async function read(one: Manifest, isForCrds: boolean, warn: Warn): Promise<PlainObject[]> {
+async function read(one: Manifest, isForCrds: boolean, warn: Warn, release: string): Promise<PlainObject[]> {
   const name = nameOf(one);
   if (name === undefined) return objectsOf("an object", one);
   if (fieldOf(one, "chart")) checkFields("field of a chart", one as Chart, { chart: 1, values: 1 }, warn);
@@ -96,7 +104,7 @@ async function read(one: Manifest, isForCrds: boolean, warn: Warn): Promise<Plai
     );
     if (!isForCrds || values || definesMore || plain.length === 0) {
       const { renderChart } = await import("./render-chart.ts");
-      return parsed(name, await renderChart(name, archive, values ?? {}));
+      return parsed(name, await renderChart(name, archive, values ?? {}, release));
     }
   } else {
     if (fieldOf(one, "values")) warn(`${name} has no Chart.yaml, so values have no effect`);
@@ -145,7 +153,7 @@ async function parsed(file: string, text: string): Promise<PlainObject[]> {
   const { yamlDocuments } = await import("@quorate/codec/yaml");
   let values: unknown[];
   try {
-    values = jsonStream(text) ?? yamlDocuments(text).map(({ value }) => value);
+    values = jsonStream(text) ?? yamlDocuments(text.replace(INNER_MARK, "$1")).map(({ value }) => value);
   } catch (error) {
     fail(`${file} is no YAML: ${messageOf(error)}`);
   }
@@ -177,6 +185,8 @@ function objectsOf(where: string, value: unknown): PlainObject[] {
   if (typeof apiVersion !== "string" || typeof kind !== "string") {
     fail(`${where} holds something without apiVersion and kind: only Kubernetes objects are accepted`);
   }
+  // Go writes an empty list as null.
+  if (kind.endsWith("List") && items === null) return [];
   if (kind.endsWith("List") && Array.isArray(items)) {
     // The API server leaves both out of the items of a ConfigMapList.
     const implied = kind === "List" ? {} : { apiVersion, kind: kind.slice(0, -"List".length) };

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Clock, CodedError, SystemClock, seededRandom, systemRandom } from "@quorate/base";
+import { gitVersionOf, KUBERNETES } from "@quorate/base/kubernetes-version";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { renderKubeconfig } from "@quorate/cluster-pki/kubeconfig";
 import { type Leadership, selectControllers } from "@quorate/controllers";
@@ -34,11 +35,11 @@ export interface PlaneDependencies {
   readonly served: Partial<ServeApiOptions>;
   readonly image?: CacheImage;
   readonly leadership?: Leadership;
-  /** Writes the initial objects. */
-  readonly fill?: (plane: ControlPlane) => Promise<void>;
+  /** Writes the initial objects; `release` is the one that is served, as `v1.37.2`. */
+  readonly fill?: (plane: ControlPlane, release: string) => Promise<void>;
 }
 
-/** Registers a cleanup; they run in reverse order. */
+/** Registers a cleanup; they run in reverse order, or at once if the stop has begun. */
 type AtStop = (end: () => unknown) => void;
 
 const WAIT_MS = 10_000;
@@ -56,7 +57,7 @@ export async function openPlane(dependencies: PlaneDependencies): Promise<Contro
   };
   const stop = () => (stopped ??= endAll());
   try {
-    return await wire(dependencies, (end) => ends.unshift(end), stop);
+    return await wire(dependencies, (end) => (stopped ? end() : ends.unshift(end)), stop);
   } catch (error) {
     await stop();
     throw error;
@@ -121,6 +122,7 @@ async function wire(
         port,
         atStop,
         warn,
+        release: releaseOf(dependencies),
         check: (hook) => checkWebhook(hook, api.schema, warn),
       });
     },
@@ -134,11 +136,15 @@ async function wire(
     stop,
     [Symbol.asyncDispose]: stop,
   };
-  await dependencies.fill?.(plane);
+  await dependencies.fill?.(plane, releaseOf(dependencies));
   baseline = new Baseline(kv);
   idle.start(url);
   atStop(() => idle.stop());
   return plane;
+}
+
+function releaseOf({ served }: PlaneDependencies): string {
+  return gitVersionOf(served.featureGates?.version?.release ?? KUBERNETES.minor);
 }
 
 /** Simulated nodes and operators with leader election send these while no test runs. */
@@ -216,7 +222,8 @@ function accessTo(
   } satisfies Partial<ControlPlane>;
 }
 
-async function startNodes({ options, keys }: PlaneDependencies, url: string, atStop: AtStop): Promise<void> {
+async function startNodes(dependencies: PlaneDependencies, url: string, atStop: AtStop): Promise<void> {
+  const { options, keys } = dependencies;
   const { nodes: count = 0, runCommands: runsCommands = false, realControllers, log = () => {} } = options;
   const { startLocalNodes } = await import("@quorate/local-cluster/start-local-nodes");
   const folder = await mkdtemp(join(tmpdir(), "quorate-nodes-"));
@@ -230,6 +237,7 @@ async function startNodes({ options, keys }: PlaneDependencies, url: string, atS
     log,
     runsCommands,
     realControllers,
+    version: releaseOf(dependencies),
   });
   atStop(() => nodes.stop());
 }

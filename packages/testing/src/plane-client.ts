@@ -175,7 +175,10 @@ export class PlaneClient {
     return (found as { items: Stored<T>[] }).items.map((item) => ({ ...item, apiVersion, kind }));
   }
 
-  /** All objects, then every change, until the loop is left or the client closed. Reconnects on failure. */
+  /**
+   * All objects, then every change, until the loop is left or the client closed. Reconnects on failure. After
+   * a 410 all objects arrive as ADDED again, and those that are gone as DELETED.
+   */
   watch<T extends ObjectInput = StoredObject>(
     apiVersion: string,
     kind: string,
@@ -219,7 +222,7 @@ export class PlaneClient {
   ): Promise<Stored<T>> {
     const { apiVersion, kind, metadata = {} } = object as object as Partial<PlainObject>;
     const place = await this.#placeOf(apiVersion, kind);
-    const path = pathIn(place, metadata.namespace ?? "default");
+    const path = pathIn(place, metadata.namespace || "default");
     const name = isNamed ? `/${encodeURIComponent(metadata.name ?? "")}` : "";
     const body = withJsonNames({ apiVersion, kind }, object);
     return (await this.request(method, `${path}${name}${query}`, body, contentType)) as Stored<T>;
@@ -228,7 +231,8 @@ export class PlaneClient {
   /** Of a reference, or of a whole object. */
   async #pathOf(of: ObjectReference | ObjectInput): Promise<string> {
     const { apiVersion, kind, metadata, ...own } = of as Partial<PlainObject & ObjectReference>;
-    const { name, namespace = own.namespace ?? "default" } = own.name === undefined ? (metadata ?? {}) : own;
+    const { name, namespace: inObject } = own.name === undefined ? (metadata ?? {}) : own;
+    const namespace = inObject || own.namespace || "default";
     if (name === undefined) throw new ApiError(400, "BadRequest", `the ${kind} needs name or metadata.name`);
     return `${pathIn(await this.#placeOf(apiVersion, kind), namespace)}/${encodeURIComponent(name)}`;
   }

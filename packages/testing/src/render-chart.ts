@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
-import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import { objectJson } from "@quorate/object";
 import { PROGRAM_LIMITS, rejectManifest } from "./manifest-files.ts";
 
@@ -14,6 +13,7 @@ export async function renderChart(
   name: string,
   archive: Buffer | undefined,
   values: object,
+  kubeVersion: string,
 ): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-chart-"));
   try {
@@ -22,7 +22,7 @@ export async function renderChart(
     const valuesFile = join(folder, "values.json");
     await writeFile(valuesFile, objectJson(values));
     const flags = ["--include-crds", "--no-hooks", "--namespace=default", `--values=${valuesFile}`];
-    const args = ["template", "test", chart, ...flags, `--kube-version=${KUBERNETES_RELEASE}`];
+    const args = ["template", "test", chart, ...flags, `--kube-version=${kubeVersion}`];
     return (await promisify(execFile)("helm", args, PROGRAM_LIMITS)).stdout;
   } catch (error) {
     const { code, stderr } = error as { code?: unknown; stderr?: string };

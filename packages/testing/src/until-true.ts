@@ -4,6 +4,16 @@ import { CodedError, messageOf } from "@quorate/base";
 import { objectJson } from "@quorate/object";
 
 const POLL_MS = 5;
+/** A check that begins just before the timeout has this long to give its result. */
+const LAST_CHECK_MS = 500;
+const PENDING = Symbol("pending");
+
+async function within<T>(limitMs: number, result: T | Promise<T>): Promise<T | typeof PENDING> {
+  const done = new AbortController();
+  // A longer timer would fire at once.
+  const late = pause(Math.min(limitMs, 2 ** 31 - 1), PENDING, { signal: done.signal });
+  return Promise.race([result, late as Promise<typeof PENDING>]).finally(() => done.abort());
+}
 
 /** See `ControlPlane.until`. */
 export async function untilTrue<T>(check: () => T | Promise<T>, timeoutMs: number): Promise<NonNullable<T>> {
@@ -11,9 +21,9 @@ export async function untilTrue<T>(check: () => T | Promise<T>, timeoutMs: numbe
   for (;;) {
     let last: string;
     try {
-      const value = await check();
-      if (value) return value;
-      last = `gave ${objectJson(value)}`;
+      const value = await within(Math.max(end - performance.now(), 0) + LAST_CHECK_MS, check());
+      if (value && value !== PENDING) return value;
+      last = value === PENDING ? "has not returned" : `gave ${objectJson(value)}`;
     } catch (error) {
       last = `threw: ${messageOf(error)}`;
     }

@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { create } from "tar";
+import { startControlPlane } from "../src/control-plane.ts";
 import { readCrds, readManifests } from "../src/manifests.ts";
 
 const definition = (name: string) =>
@@ -67,6 +68,25 @@ test("without kustomize its files are skipped with a warning; YAML is read as by
   t.regex(warnings.join(), /needs kustomize or kubectl.*read without kustomization\.yaml/);
   await t.throwsAsync(readManifests(join(folder, "kustomization.yaml")), { message: /needs kustomize/ });
   await t.throwsAsync(namesIn(join(folder, "pod.yaml")), { message: /has no CustomResourceDefinition/ });
+});
+
+test("files that were joined may have several byte order marks, and a List null for its items", async (t) => {
+  const documents = [definition("a"), definition("b"), "{ apiVersion: v1, kind: List, items: null }\n"];
+  const folder = await folderOf(t, { "all.yaml": documents.map((text) => `\ufeff${text}`).join("---\r\n") });
+  t.deepEqual(await namesIn(folder), ["a", "b"]);
+});
+
+test.serial("charts and nodes get the Kubernetes version of the control plane", async (t) => {
+  const map = '{ apiVersion: v1, kind: ConfigMap, metadata: { name: a }, data: { args: \\"$*\\" } }';
+  const folder = await folderOf(t, { "app/Chart.yaml": "name: app" });
+  await writeFile(join(folder, "helm"), `#!/bin/sh\necho "${map}"\n`, { mode: 0o755 });
+  process.env["PATH"] = folder;
+  t.teardown(() => Object.assign(process.env, { PATH: "/nowhere" }));
+  await using plane = await startControlPlane({ version: "1.35", nodes: 1, objects: join(folder, "app") });
+  const { data } = await plane.client.get({ apiVersion: "v1", kind: "ConfigMap", name: "a" });
+  t.regex(data.args, /--kube-version=v1\.35\.\d+( |$)/);
+  const { status } = await plane.client.get({ apiVersion: "v1", kind: "Node", name: "node-1" });
+  t.regex(status.nodeInfo.kubeletVersion, /^v1\.35\.\d+$/);
 });
 
 withKubectl("a folder with a kustomization is read as kubectl apply -k reads it", async (t) => {

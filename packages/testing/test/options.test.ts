@@ -78,6 +78,56 @@ test.serial("fields that the models of client-node rename are sent with the API'
   await plane.reset();
 });
 
+test.serial("an empty or null namespace is the default one, as for kubectl", async (t) => {
+  for (const namespace of ["", null]) {
+    const map = { ...MAP, metadata: { name: "a", namespace: namespace as string } };
+    await client.create(map);
+    t.is((await client.get(map)).metadata.namespace, "default");
+    await client.delete(map);
+  }
+});
+
+test.serial("until times out on a check that never ends", async (t) => {
+  const never = plane.until(() => new Promise(() => {}), { timeoutMs: 1 });
+  await t.throwsAsync(never, { code: "NEVER_TRUE", message: /has not returned/ });
+});
+
+test.serial("a webhook configuration that exists, or was saved from a cluster, is rerouted", async (t) => {
+  const hook = {
+    ...{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"] },
+    clientConfig: { service: { namespace: "system", name: "webhook", path: "/a" } },
+  };
+  const kind = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration" };
+  const saved = { ...kind, metadata: { name: "a", resourceVersion: "1" }, webhooks: [hook] };
+  for (const port of [1, 2]) {
+    await plane.addWebhooks(saved, { port });
+    t.is((await client.get(saved)).webhooks[0].clientConfig.url, `https://127.0.0.1:${port}/a`);
+  }
+  await plane.reset();
+});
+
+const countServers = () => process.getActiveResourcesInfo().filter((name) => name === "TCPServerWrap").length;
+
+test.serial("a webhook that is added after the stop leaves no server behind", async (t) => {
+  const before = countServers();
+  const fork = await plane.fork();
+  await fork.stop();
+  await t.throwsAsync(fork.addWebhooks({ resources: ["deployments.apps"], validate: () => true }));
+  await plane.until(() => countServers() <= before);
+});
+
+test.serial("a node that can't register stops the others", async (t) => {
+  const before = countServers();
+  await using origin = await startControlPlane({ nodes: 2 });
+  await origin.addWebhooks({
+    resources: ["nodes/status"],
+    validate: (node) => node.metadata.name !== "node-2",
+  });
+  await t.throwsAsync(origin.fork(), { message: /denied/ });
+  await origin.stop();
+  await plane.until(() => countServers() <= before);
+});
+
 test.serial("mistakes in calls get a warning", async (t) => {
   await client.list("v1", "Pod", { labelSelecter: "a" } as never);
   await client.find({ apiVersion: "v1", kind: "Configmap", name: "a" });
