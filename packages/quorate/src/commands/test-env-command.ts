@@ -37,6 +37,8 @@ interface TestEnvFlags extends ServedApiFlags {
 const PASSED_ON = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** npm passes the terminal's Ctrl-C on, so it arrives twice. */
 const SAME_INTERRUPT_MS = 500;
+/** A SIGINT from `kill` looks like Ctrl-C, and must still reach the command. */
+const LATE_INTERRUPT_MS = 10_000;
 /** The shell's exit codes for a missing program and for death by signal. */
 const NOT_FOUND = 127;
 const SIGNALLED = 128;
@@ -53,6 +55,7 @@ function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): 
     const forward = (signal: NodeJS.Signals) => {
       // The command has got the terminal's Ctrl-C itself, and test runners skip their cleanup at a second.
       if (signal === "SIGINT" && isAtTerminal) {
+        if (interruptedAt === undefined) setTimeout(() => child.kill(signal), LATE_INTERRUPT_MS).unref();
         interruptedAt ??= performance.now();
         if (performance.now() - interruptedAt < SAME_INTERRUPT_MS) return;
       }
