@@ -3,7 +3,7 @@
  * (controller-runtime's envtest, by KUBEBUILDER_ASSETS).
  */
 import { chmod, symlink, writeFile } from "node:fs/promises";
-import { delimiter, join } from "node:path";
+import { delimiter, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isFile } from "@quorate/host/is-file";
 
@@ -30,7 +30,7 @@ export async function writeEnvtestAssets(
     await chmod(file, 0o755);
   }
   for (const place of (process.env["PATH"] ?? "").split(delimiter)) {
-    const kubectl = join(place, "kubectl");
+    const kubectl = resolve(place, "kubectl");
     if (place === "" || !(await isFile(kubectl))) continue;
     await symlink(kubectl, join(folder, "kubectl"));
     return;

@@ -20,6 +20,8 @@ export interface ManifestFiles {
 }
 
 const WANTED = /\.(ya?ml|json)$|(^|\/)Kustomization$|(^|\/)charts\/[^/]+\.tgz$/;
+/** A dangling symlink beside a file with unsaved changes. */
+const EMACS_LOCK = /(^|\/)\.#[^/]*$/;
 /** Bound: how long a URL may take. */
 const FETCH_MS = 30_000;
 /** Bound: the unpacked size of an archive with its nested archives; Helm's limit for charts. */
@@ -58,7 +60,9 @@ async function inFolder(folder: string): Promise<ManifestFile[]> {
   const files: ManifestFile[] = [];
   for (const name of await readdir(folder, { recursive: true })) {
     const path = name.replaceAll(sep, "/");
-    if (WANTED.test(path)) files.push({ path, bytes: await readFile(join(folder, name)) });
+    if (!WANTED.test(path) || EMACS_LOCK.test(path)) continue;
+    const file = join(folder, name);
+    if (!(await stat(file)).isDirectory()) files.push({ path, bytes: await readFile(file) });
   }
   return files;
 }

@@ -1,14 +1,15 @@
 // Runs in its own process: it changes the PATH.
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { create } from "tar";
 import { startControlPlane } from "../src/control-plane.ts";
+import { writeEnvtestAssets } from "../src/envtest-assets.ts";
 import { readCrds, readManifests } from "../src/manifests.ts";
 
 const definition = (name: string) =>
@@ -74,6 +75,24 @@ test("files that were joined may have several byte order marks, and a List null 
   const documents = [definition("a"), definition("b"), "{ apiVersion: v1, kind: List, items: null }\n"];
   const folder = await folderOf(t, { "all.yaml": documents.map((text) => `\ufeff${text}`).join("---\r\n") });
   t.deepEqual(await namesIn(folder), ["a", "b"]);
+});
+
+test("a folder may hold an editor's lock and a folder named like a file, but no broken link", async (t) => {
+  const folder = await folderOf(t, { "a.yaml": definition("a"), "more.yaml/b.yaml": definition("b") });
+  await symlink("user@host.123", join(folder, ".#a.yaml"));
+  t.deepEqual(await namesIn(folder), ["a", "b"]);
+  await symlink("moved.yaml", join(folder, "c.yaml"));
+  await t.throwsAsync(namesIn(folder), { code: "BAD_MANIFEST", message: /c\.yaml/ });
+});
+
+test.serial("envtest gets a kubectl that a relative entry of the PATH names", async (t) => {
+  const folder = await folderOf(t, { "bin/kubectl": "program" });
+  process.env["PATH"] = relative(".", join(folder, "bin"));
+  t.teardown(() => Object.assign(process.env, { PATH: "/nowhere" }));
+  const assets = join(folder, "a/b/c/d/e/f/g/h");
+  await mkdir(assets, { recursive: true });
+  await writeEnvtestAssets(assets);
+  t.is(await readFile(join(assets, "kubectl"), "utf8"), "program");
 });
 
 test.serial("charts and nodes get the Kubernetes version of the control plane", async (t) => {
