@@ -128,11 +128,14 @@ test("a dry run does not succeed on an object that only a stale cache has", asyn
   );
 });
 
-test("an update that may create finds the object that a stale cache lacks", async (t) => {
+test("an update that may create finds the object that another server creates meanwhile", async (t) => {
   const { configMaps, faulty, writer } = await openPair(t);
-  faulty.holdBatches();
-  await writer.create(configMap("a"), context("ns"));
-  const change = (old?: KubernetesObject) => ({ ...(old ?? configMap("a")), data: { new: "value" } });
+  const change = async (old?: KubernetesObject) => {
+    if (old) return { ...old, data: { new: "value" } };
+    faulty.holdBatches();
+    await writer.create(configMap("a"), context("ns"));
+    return configMap("a");
+  };
   const { created } = await configMaps.update("ns", "a", change, context("ns"), { createIfAbsent: true });
   t.false(created);
 });

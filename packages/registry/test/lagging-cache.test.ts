@@ -101,3 +101,20 @@ for (const resource of Object.keys(MAKERS)) {
     return compare(t, resource, steps!);
   });
 }
+
+test("an apply of an object that the cache lacks yet is not admitted as a creation", async (t) => {
+  const { kv, clock, stores } = await openStores(t);
+  const faulty: Kv & FaultyKv = FaultyKv.over(kv);
+  const lagging = openObjectStores({ kv: faulty, schema, clock, random: { next: () => 0, int: () => 0 } });
+  await lagging.ready();
+  t.teardown(() => lagging.close());
+  const [barrier, release] = [faulty.barrier, faulty.holdBatches()];
+  faulty.barrier = (options) => barrier(options).finally(release);
+  await stores.store("", "configmaps").create(configMap("a"), context("ns"));
+  const admitted: string[] = [];
+  const admit = async (_next: unknown, current: unknown) => void admitted.push(current ? "UPDATE" : "CREATE");
+  await lagging
+    .store("", "configmaps")
+    .update("ns", "a", (old) => old ?? configMap("a"), { ...context("ns"), admit }, { createIfAbsent: true });
+  t.deepEqual(admitted, ["UPDATE"]);
+});

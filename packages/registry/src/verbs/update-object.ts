@@ -71,10 +71,9 @@ export async function updateObject(
 ): Promise<UpdateResult> {
   const key = objectKey(environment.resource, request.namespace, request.name);
   let origin: Origin = { object: environment.cached(key), isNewest: false };
-  // If it may be created, the conditional write detects whether it exists after all.
-  const mayCreate = request.options.createIfAbsent;
-  // A dry run has no conditional write that would detect a stale cache.
-  if (request.context.dryRun || (!origin.object && !mayCreate)) origin = await newest(environment, request);
+  // A dry run has no conditional write that would detect a stale cache. That of a creation would, but only
+  // after admission has charged quotas and called webhooks for an object that exists.
+  if (request.context.dryRun || !origin.object) origin = await newest(environment, request);
   for (let tries = 1; ; tries++) {
     try {
       const done = await attempt(environment, request, key, origin);
