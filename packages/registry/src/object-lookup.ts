@@ -28,11 +28,21 @@ export class ObjectLookup {
     namespace: string,
     name: string,
   ): Promise<StoredObject | undefined> {
-    if (isImpossible(name)) return undefined;
     return (
       (await this.findCached(group, resource, namespace, name)) ??
-      (await absentToUndefined(this.#stores.store(group, resource).get(namespace, name)))
+      (await this.findLatest(group, resource, namespace, name))
     );
+  }
+
+  /** As of every acknowledged write: for decisions for which kube-apiserver reads the store. */
+  findLatest(
+    group: string,
+    resource: string,
+    namespace: string,
+    name: string,
+  ): Promise<StoredObject | undefined> {
+    if (isImpossible(name)) return Promise.resolve(undefined);
+    return absentToUndefined(this.#stores.store(group, resource).get(namespace, name));
   }
 
   /** Reads from the cache only. */

@@ -82,7 +82,7 @@ export class ParameterAccess implements AdmissionPlugin {
     if (isSame("paramRef") && isSame("policyName")) return undefined;
     const ref = objectIn(spec, "paramRef");
     const policyName = stringIn(spec, "policyName");
-    const policy = (await this.#objects.find(GROUP, policies, "", policyName))?.decode();
+    const policy = (await this.#objects.findLatest(GROUP, policies, "", policyName))?.decode();
     const kind = policy?.spec?.paramKind ? objectIn(policy.spec, "paramKind") : undefined;
     const name = stringIn(ref, "name");
     const verb = name === "" ? "list" : "get";

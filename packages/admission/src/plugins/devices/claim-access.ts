@@ -61,7 +61,7 @@ export class ClaimAccess implements AdmissionPlugin {
   async #adminErrors(request: AdmissionRequest): Promise<FieldError[]> {
     const field = newAdminAccess(request);
     if (field === undefined) return [];
-    const namespace = await this.#objects.find("", "namespaces", "", request.namespace);
+    const namespace = await this.#objects.findLatest("", "namespaces", "", request.namespace);
     if (namespace?.decode().metadata.labels?.[ADMIN_LABEL] === "true") return [];
     const label = `\`${ADMIN_LABEL}: true\` label on the containing namespace`;
     return [forbidden(field, `admin access to devices requires the ${label}`)];
