@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { type ServiceAccountClaims, ServiceAccountTokens } from "@quorate/auth";
 import { SystemClock } from "@quorate/base";
+import { notFound } from "@quorate/object";
 import { PODS, pod } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 
@@ -30,6 +31,24 @@ test("a token says whose it is, until when and what it is bound to", async (t) =
   t.is(claims.exp - claims.iat, 600);
   t.deepEqual(claims["kubernetes.io"].serviceaccount, { name: "default", uid: account.metadata.uid });
   t.deepEqual(claims["kubernetes.io"].pod, { name: "bearer", uid: running.metadata.uid });
+});
+
+test("a pod's token has the uid of a node that the cache lacks yet", async (t) => {
+  const { admin, started } = t.context;
+  const { json: node } = await admin.post("/api/v1/nodes", { metadata: { name: "new" } });
+  const spec = { nodeName: "new", containers: [{ name: "main", image: "main" }] };
+  await admin.post(PODS, { metadata: { name: "placed" }, spec });
+  const nodes = started.stores.store("", "nodes");
+  const { get } = nodes;
+  t.teardown(() => Object.assign(nodes, { get }));
+  nodes.get = (namespace, name, point) =>
+    point?.resourceVersion
+      ? Promise.reject(notFound(nodes.resource, name))
+      : get.call(nodes, namespace, name);
+  const body = tokenRequest({ boundObjectRef: { kind: "Pod", apiVersion: "v1", name: "placed" } });
+  const { json } = await admin.post(`${ACCOUNTS}/default/token`, body);
+  const claims = (await tokens.read(json.status.token)).claims as unknown as ServiceAccountClaims;
+  t.deepEqual(claims["kubernetes.io"].node, { name: "new", uid: node.metadata.uid });
 });
 
 test("a token is rejected for too short a life, another account, or an absent object", async (t) => {

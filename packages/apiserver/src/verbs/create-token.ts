@@ -18,10 +18,10 @@ import {
   methodNotAllowed,
   numberIn,
   objectIn,
-  StatusError,
   stringIn,
   stringsIn,
 } from "@quorate/object";
+import { ObjectLookup } from "@quorate/registry";
 import { parseApiVersion } from "@quorate/schema";
 import type { TokenRequestSpec } from "@quorate/schema/api/authentication/v1";
 import type { ResourceRequest } from "../resource-request.ts";
@@ -171,13 +171,8 @@ async function bindingsOf(request: ResourceRequest, { spec }: KubernetesObject):
 async function nodeOf(request: ResourceRequest, pod: KubernetesObject): Promise<TokenBindings> {
   const name = stringIn(pod.spec, "nodeName");
   if (name === "") return {};
-  try {
-    const node = await request.api.stores.store("", "nodes").get("", name, { resourceVersion: "0" });
-    return { node: referenceTo(node.decode()) };
-  } catch (error) {
-    if (!(error instanceof StatusError) || error.status.code !== 404) throw error;
-    return { node: { name, uid: "" } };
-  }
+  const node = await new ObjectLookup(request.api.stores).find("", "nodes", "", name);
+  return { node: node ? referenceTo(node.decode()) : { name, uid: "" } };
 }
 
 function referenceTo({ metadata }: KubernetesObject): TokenReference {
