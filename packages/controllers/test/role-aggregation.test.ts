@@ -62,3 +62,40 @@ test("roles that aggregate each other come to rest", async (t) => {
   await setTimeout(300);
   t.is(await plane.kv.barrier(), revision);
 });
+
+test("a role whose write fails or stalls holds up no other, and is retried", async (t) => {
+  const plane = await controlPlane(t);
+  const create = (object: KubernetesObject) => plane.create(GROUP, "clusterroles", object);
+  for (const name of ["denied", "stalled", "view"])
+    await create(role(name, { aggregationRule: sumOf("all") }));
+  const store = plane.store(GROUP, "clusterroles");
+  const update = store.update.bind(store);
+  const stall = Promise.withResolvers<void>();
+  let isDenied = true;
+  store.update = async (namespace, name, ...rest) => {
+    if (name === "denied" && isDenied) throw new Error("denied by a webhook");
+    if (name === "stalled") await stall.promise;
+    return update(namespace, name, ...rest);
+  };
+  const aggregation = new RoleAggregation({ ...plane, log() {} });
+  aggregation.start();
+  t.teardown(() => {
+    stall.resolve();
+    return aggregation.stop();
+  });
+  const untilRules = (name: string, count: number) =>
+    plane.until([GROUP, "clusterroles", "", name], (object) => objectsIn(object, "rules").length === count);
+  await create(role("pods", { rules: [rule("pods")] }, { all: "true" }));
+  await untilRules("view", 1);
+  await store.delete("", "pods", {}, serverContext(plane.clock, ""));
+  await untilRules("view", 0);
+  await create(role("nodes", { rules: [rule("nodes")] }, { all: "true" }));
+  await untilRules("view", 1);
+  isDenied = false;
+  stall.resolve();
+  await untilRules("denied", 1);
+  const at = [GROUP, "clusterroles", "", "stalled"] as const;
+  t.truthy(
+    await plane.until(at, (object) => String(objectsIn(object, "rules")[0]?.["resources"]) === "nodes"),
+  );
+});

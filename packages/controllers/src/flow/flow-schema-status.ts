@@ -12,7 +12,7 @@ import {
 } from "@quorate/object";
 import type { ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { OnePass } from "../one-pass.ts";
+import { type ObjectSyncs, OnePass } from "../one-pass.ts";
 import { changeObject } from "../write-as-server.ts";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
@@ -57,7 +57,7 @@ export class FlowSchemaStatus implements Controller {
     this.#pass = new OnePass(this.#context, {
       name: this.name,
       stores: [this.#schemas, this.#levels],
-      sync: () => this.#sync(),
+      pass: () => this.#listSyncs(),
       failure: "conditions of flow schemas could not be written yet",
     });
     this.#pass.start();
@@ -67,18 +67,19 @@ export class FlowSchemaStatus implements Controller {
     await this.#pass?.stop();
   }
 
-  async #sync(): Promise<undefined> {
+  async #listSyncs(): Promise<ObjectSyncs> {
     const everything = { namespace: "", resourceVersion: "0" };
     const levels = await this.#levels.list(everything);
     const names = new Set(levels.items.map((item) => item.decode().metadata.name));
     const { items } = await this.#schemas.list(everything);
+    const syncs: ObjectSyncs = new Map();
     for (const item of items) {
       const schema = item.decode();
       const level = levelOf(schema);
       const wanted = danglingCondition(level, names.has(level));
-      if (!isCurrent(schema, wanted)) await this.#write(schema, level, wanted);
+      if (!isCurrent(schema, wanted)) syncs.set(item.name, () => this.#write(schema, level, wanted));
     }
-    return undefined;
+    return syncs;
   }
 
   async #write(schema: KubernetesObject, level: string, wanted: JsonObject): Promise<void> {

@@ -14,7 +14,7 @@ import {
 } from "@quorate/object";
 import { type ResourceStore, timeSliced } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { OnePass } from "../one-pass.ts";
+import { type ObjectSyncs, OnePass } from "../one-pass.ts";
 import { changeObject } from "../write-as-server.ts";
 
 /** The rules that an aggregating role should have. */
@@ -59,7 +59,7 @@ export class RoleAggregation implements Controller {
     this.#pass = new OnePass(this.#context, {
       name: this.name,
       stores: [this.#roles],
-      sync: () => this.#sync(),
+      pass: () => this.#listSyncs(),
       failure: "aggregated roles could not be written yet",
     });
     this.#pass.start();
@@ -69,26 +69,28 @@ export class RoleAggregation implements Controller {
     await this.#pass?.stop();
   }
 
-  async #sync(): Promise<undefined> {
+  async #listSyncs(): Promise<ObjectSyncs> {
     const { items } = await this.#roles.list({ namespace: "", resourceVersion: "0" });
     const roles: KubernetesObject[] = [];
     for await (const item of timeSliced(items)) roles.push(item.decode());
     roles.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
+    const aggregating = roles.filter((role) => role["aggregationRule"]);
+    return new Map(aggregating.map((role) => [role.metadata.name!, () => this.#sync(role, roles)]));
+  }
+
+  async #sync(role: KubernetesObject, roles: readonly KubernetesObject[]): Promise<void> {
+    const rules = aggregate(role, roles);
+    if (hasSameRules(listIn(role, "rules"), rules)) return;
     // Aggregation may be nested: the watch event of this write starts another pass.
-    for (const role of roles.filter((one) => one["aggregationRule"])) {
-      const rules = aggregate(role, roles);
-      if (hasSameRules(listIn(role, "rules"), rules)) continue;
-      await changeObject(this.#roles, this.#context.clock, {
-        namespace: "",
-        name: role.metadata.name!,
-        uid: role.metadata.uid!,
-        manager: this.name,
-        change: (current) => {
-          current["rules"] = rules;
-          return true;
-        },
-      });
-    }
-    return undefined;
+    await changeObject(this.#roles, this.#context.clock, {
+      namespace: "",
+      name: role.metadata.name!,
+      uid: role.metadata.uid!,
+      manager: this.name,
+      change: (current) => {
+        current["rules"] = rules;
+        return true;
+      },
+    });
   }
 }
