@@ -123,3 +123,21 @@ test("a revision is decoded once however often it is counted, and equal usages a
     ["1"],
   );
 });
+
+test("a resource that can't be listed keeps its usage, and the others are still counted", async (t) => {
+  const { plane, untilUsed } = await startedPlane(t);
+  await createPod(plane, "a", "1");
+  const metadata = { name: "a", namespace: NAMESPACE };
+  await plane.create("", "configmaps", { kind: "ConfigMap", apiVersion: "v1", metadata });
+  await plane.create("", "resourcequotas", quotaOf("all", { hard: { configmaps: "9", pods: "9" } }));
+  await untilUsed("all", { configmaps: "1", pods: "1" });
+  const maps = plane.store("", "configmaps");
+  const { list } = maps;
+  maps.list = () => Promise.reject(new Error("conversion webhook failed"));
+  const context = serverContext(plane.clock, NAMESPACE);
+  await maps.delete(NAMESPACE, "a", {}, context);
+  await plane.store("", "pods").delete(NAMESPACE, "a", {}, context);
+  await untilUsed("all", { configmaps: "1", pods: "0" });
+  maps.list = list;
+  await untilUsed("all", { configmaps: "0", pods: "0" });
+});

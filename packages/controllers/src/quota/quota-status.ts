@@ -167,16 +167,21 @@ export class QuotaStatus implements Controller {
     const lowers = tracked.lowersAtMs <= clock.now();
     if (lowers) tracked.lowersAtMs = clock.now() + RESYNC_MS;
     try {
-      const total = await this.#count(quota, tracked, new Set(sources.flatMap(([, resources]) => resources)));
+      const counted = new Set(sources.flatMap(([, resources]) => resources));
+      const { total, failures } = await this.#count(quota, tracked, counted);
+      const uncounted = new Set(
+        sources.filter(([, resources]) => resources.some((one) => failures.has(one))).map(([one]) => one),
+      );
       await changeObject(store, clock, {
         ...{ namespace, name, uid: quota.metadata.uid, subresource: "status", manager: this.name },
         change: (current) => {
           // A charge since the quota was read may be for an object that the count has missed.
           const isCharged = !jsonEqual(current.status, quota.status);
           if (lowers && isCharged) tracked.lowersAtMs = 0;
-          return setStatus(current, hard, usedOf(current, known, total, lowers && !isCharged));
+          return setStatus(current, hard, usedOf(current, known, { total, uncounted }, lowers && !isCharged));
         },
       });
+      if (failures.size > 0) throw failures.values().next().value;
     } catch (error) {
       if (lowers) tracked.lowersAtMs = 0;
       throw error;
@@ -185,46 +190,59 @@ export class QuotaStatus implements Controller {
     return known.length < sources.length ? Math.min(dueMs, RECHECK_MS) : dueMs;
   }
 
+  /** A resource that can't be listed, as while its conversion webhook is down, does not stop the others. */
   async #count(
     quota: KubernetesObject,
     tracked: TrackedQuota,
     resources: ReadonlySet<ResourceTable>,
-  ): Promise<Resources> {
-    const { stores, clock } = this.#context;
+  ): Promise<{ readonly total: Resources; readonly failures: ReadonlyMap<ResourceTable, unknown> }> {
     const { namespace = "" } = quota.metadata;
     const meterOf = (one: ResourceTable) => tracked.counted.get(qualifiedName(one)) ?? usageMeter(quota, one);
     tracked.counted = new Map([...resources].map((one) => [qualifiedName(one), meterOf(one)]));
     const total: Resources = new Map();
+    const failures = new Map<ResourceTable, unknown>();
     for (const resource of resources) {
-      // The watch begins before the list, so that no deletion falls between them.
-      await this.#watch(resource).untilCaughtUp();
-      const { items } = await stores.store(resource.group, resource.resource).list({ namespace });
-      const measure = tracked.counted.get(qualifiedName(resource))!;
-      const isClaims = qualifiedName(resource) === "resourceclaims.resource.k8s.io";
-      for await (const item of timeSliced(items)) {
-        let usage = resourcesAt(measure(item), clock.wallMs());
-        if (isClaims && usage.size > 0) {
-          usage = new Map(usage);
-          await addExtendedResources(usage, { object: item.decode(), namespace }, new ObjectLookup(stores));
-        }
-        addAll(total, usage);
+      try {
+        addAll(total, await this.#usageOf(resource, namespace, meterOf(resource)));
+      } catch (error) {
+        failures.set(resource, error);
       }
+    }
+    return { total, failures };
+  }
+
+  async #usageOf(resource: ResourceTable, namespace: string, measure: UsageMeter): Promise<Resources> {
+    const { stores, clock } = this.#context;
+    // The watch begins before the list, so that no deletion falls between them.
+    await this.#watch(resource).untilCaughtUp();
+    const { items } = await stores.store(resource.group, resource.resource).list({ namespace });
+    const isClaims = qualifiedName(resource) === "resourceclaims.resource.k8s.io";
+    const total: Resources = new Map();
+    for await (const item of timeSliced(items)) {
+      let usage = resourcesAt(measure(item), clock.wallMs());
+      if (isClaims && usage.size > 0) {
+        usage = new Map(usage);
+        await addExtendedResources(usage, { object: item.decode(), namespace }, new ObjectLookup(stores));
+      }
+      addAll(total, usage);
     }
     return total;
   }
 }
 
+/** The names in `uncounted` keep their usage, or stay without one. */
 function usedOf(
   quota: KubernetesObject,
   names: readonly string[],
-  total: Resources,
+  { total, uncounted }: { readonly total: Resources; readonly uncounted: ReadonlySet<string> },
   lowers: boolean,
 ): Record<string, string> {
   const before = resourcesOf(stringMapIn(quota.status, "used"));
-  const entries = names.map((name) => {
+  const entries = names.flatMap((name) => {
     const [old, counted] = [before.get(name), total.get(name)];
+    if (uncounted.has(name)) return old === undefined ? [] : [[name, String(old)]];
     const keepsOld = !lowers && old !== undefined && (counted === undefined || old.compare(counted) > 0);
-    return [name, String((keepsOld ? old : counted) ?? 0)];
+    return [[name, String((keepsOld ? old : counted) ?? 0)]];
   });
   return Object.fromEntries(entries);
 }
