@@ -1,4 +1,4 @@
-import { stringMapIn } from "@quorate/object";
+import { forbiddenAccess, stringMapIn } from "@quorate/object";
 import test from "ava";
 import { defaultServiceAccount } from "../src/namespace/default-service-account.ts";
 import { rootCertificate } from "../src/namespace/root-ca-publisher.ts";
@@ -42,6 +42,21 @@ test("every namespace gets its service account and the root certificate, also af
     (object) => stringMapIn(object, "data")["more"] === undefined,
   );
   t.deepEqual(stringMapIn(mended, "data"), { "ca.crt": AUTHORITY });
+});
+
+test("a creation that admission has denied is retried", async (t) => {
+  const plane = await controlPlane(t);
+  const store = plane.store("", "serviceaccounts");
+  const { create } = store;
+  store.create = async () => {
+    store.create = create;
+    throw forbiddenAccess(store.resource, "default", "status unknown for quota");
+  };
+  const loop = defaultServiceAccount({ ...plane, log() {} });
+  loop.start();
+  t.teardown(() => loop.stop());
+  await plane.create("", "namespaces", { kind: "Namespace", apiVersion: "v1", metadata: { name: "a" } });
+  t.truthy(await plane.until(["", "serviceaccounts", "a", "default"], (object) => object !== undefined));
 });
 
 const OTHER = AUTHORITY.replace("AAAA", "BBBB");

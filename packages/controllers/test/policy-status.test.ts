@@ -33,3 +33,19 @@ test("a policy that does not fit its objects says so in its status", async (t) =
   const warning = String(warnings[0]!["warning"]);
   t.true(warning.startsWith("apps/v1, Kind=Deployment: ERROR: <input>:1:22: found no matching overload"));
 });
+
+test("a status write that has failed is retried", async (t) => {
+  const plane = await controlPlane(t);
+  const store = plane.store(GROUP, "validatingadmissionpolicies");
+  const { update } = store;
+  store.update = async () => {
+    store.update = update;
+    throw new Error("no leader");
+  };
+  const status = new PolicyStatus({ ...plane, log() {} }, 0);
+  status.start();
+  t.teardown(() => status.stop());
+  await plane.create(GROUP, "validatingadmissionpolicies", policy("true"));
+  const at = [GROUP, "validatingadmissionpolicies", "", "few"] as const;
+  t.truthy(await plane.until(at, (object) => numberIn(object?.status, "observedGeneration") === 1));
+});

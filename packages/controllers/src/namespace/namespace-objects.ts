@@ -4,7 +4,7 @@
  */
 
 import { WorkQueue } from "@quorate/client/work-queue";
-import { type KubernetesObject, parseFieldSelector } from "@quorate/object";
+import { type KubernetesObject, parseFieldSelector, StatusError } from "@quorate/object";
 import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import type { RootCaOwnership } from "../root-ca-ownership.ts";
@@ -116,8 +116,13 @@ export class NamespaceObjects implements Controller {
     try {
       await createIfAbsent(this.#objects, this.#context.clock, object, this.name);
     } catch (error) {
-      // The namespace has started terminating.
-      if (!hasStatus(error, 403) && !hasStatus(error, 404)) throw error;
+      // Any other 403 is that of a quota, policy or webhook, which may allow it later.
+      if (!isNamespaceTerminating(error) && !hasStatus(error, 404)) throw error;
     }
   }
+}
+
+function isNamespaceTerminating(error: unknown): boolean {
+  const causes = error instanceof StatusError ? error.status.details?.causes : undefined;
+  return causes?.some(({ reason }) => reason === "NamespaceTerminating") ?? false;
 }

@@ -68,8 +68,8 @@ export class PolicyStatus implements Controller {
   async #sync(name: string): Promise<number | undefined> {
     const { clock, schema } = this.#context;
     const changedAt = this.#changedAt.get(name);
-    if (changedAt === undefined) return undefined;
-    const left = changedAt + this.#restMs - clock.now();
+    // A retry has waited already.
+    const left = changedAt === undefined ? 0 : changedAt + this.#restMs - clock.now();
     if (left > 0) return left;
     this.#changedAt.delete(name);
     const policy = (await findObject(this.#policies, "", name, true))?.decode();
