@@ -140,7 +140,11 @@ test("a CRD goes after its last instance, and takes no new ones meanwhile", asyn
     String(conditionsOf(current)["Terminating"]).endsWith("InstanceDeletionInProgress"),
   );
   t.truthy(going!.metadata.deletionTimestamp);
-  t.is(await plane.find("example.com", "widgets", "default", "free"), undefined);
+  await plane.until(["example.com", "widgets", "default", "free"], (current) => current === undefined);
+  await plane.until(
+    ["example.com", "widgets", "default", "held"],
+    (one) => !!one?.metadata.deletionTimestamp,
+  );
   await t.throwsAsync(createWidget(plane, "late"), { message: /definition is terminating/ });
   await changeObject(plane.store("example.com", "widgets"), plane.clock, {
     namespace: "default",
@@ -149,6 +153,37 @@ test("a CRD goes after its last instance, and takes no new ones meanwhile", asyn
   });
   await plane.until([...DEFINITIONS, "", "widgets.example.com"], (current) => current === undefined);
   t.throws(() => plane.store("example.com", "widgets"), { code: "NotFound" });
+});
+
+test("an instance that is stored just after its CRD's deletion goes with the CRD", async (t) => {
+  const plane = await start(t);
+  await define(plane, definition("widgets", "Widget"));
+  // As a server has it whose cache lacks the deletion yet.
+  const lagging = plane.store("example.com", "widgets");
+  const crds = plane.store(...DEFINITIONS);
+  const { update } = crds;
+  crds.update = async (...given) => {
+    crds.update = update;
+    const late = { kind: "Widget", apiVersion: "example.com/v1", metadata: { name: "late" } };
+    await lagging.create(late, serverContext(plane.clock, "default"));
+    return crds.update(...given);
+  };
+  await remove(plane, "widgets.example.com");
+  await plane.until([...DEFINITIONS, "", "widgets.example.com"], (current) => current === undefined);
+  await define(plane, definition("widgets", "Widget"));
+  t.is(await plane.find("example.com", "widgets", "default", "late"), undefined);
+});
+
+test("a CRD and its instances go although its status can't be written, as in a full store", async (t) => {
+  const plane = await start(t);
+  await define(plane, definition("widgets", "Widget"));
+  await createWidget(plane, "a");
+  const crds = plane.store(...DEFINITIONS);
+  const update = crds.update.bind(crds);
+  crds.update = (namespace, name, change, context) =>
+    context.subresource ? Promise.reject(new Error("no space")) : update(namespace, name, change, context);
+  await remove(plane, "widgets.example.com");
+  t.is(await plane.until([...DEFINITIONS, "", "widgets.example.com"], (current) => !current), undefined);
 });
 
 test("a CRD named like a built-in resource leaves that one's objects alone", async (t) => {

@@ -1,5 +1,6 @@
 /** The CRD finalizer: deletes all custom resources of a CRD, then removes the finalizer. */
 
+import { messageOf } from "@quorate/base";
 import { hasCondition } from "@quorate/crd";
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ResourceStore, StoredObject } from "@quorate/registry";
@@ -17,21 +18,24 @@ export async function removeInstances(
   crds: ResourceStore,
   object: StoredObject,
 ): Promise<number | undefined> {
-  const { clock } = context;
+  const { clock, log } = context;
+  const { name } = object;
   const crd = object.decode();
   if (hasCondition(crd, "Established")) {
-    const left = await deleteAll(context, crds, crd);
-    if (left > 0) {
-      await markInProgress(context, crds, crd);
-      return HELD_MS;
-    }
+    // Safety: the write comes before the list. It gives other servers time to see the deletion, and to commit
+    // what they admitted before: an object that the list misses would return with the next CRD of this name.
+    await markInProgress(context, crds, crd).catch((error: unknown) => {
+      // A full store rejects it, and only the deletions free space.
+      log("debug", "the status of a terminating CRD was not written", { name, why: messageOf(error) });
+    });
+    if ((await deleteAll(context, crds, crd)) > 0) return HELD_MS;
   }
   await changeObject(crds, clock, {
     namespace: "",
-    name: object.name,
+    name,
     uid: crd.metadata.uid!,
     change: ({ metadata }) => {
-      const finalizers = (metadata.finalizers ?? []).filter((name) => name !== CLEANUP);
+      const finalizers = (metadata.finalizers ?? []).filter((one) => one !== CLEANUP);
       if (finalizers.length === metadata.finalizers?.length) return false;
       metadata.finalizers = finalizers;
       return true;
