@@ -138,6 +138,24 @@ test("orphan: dependents lose the owner reference and stay", async (t) => {
   t.is((await plane.find(...at("only")))?.metadata.ownerReferences, undefined);
 });
 
+test("the dependents of an owner are orphaned a few at a time", async (t) => {
+  const plane = await controlPlane(t);
+  const owner = await create(plane, "owner");
+  await Promise.all(Array.from({ length: 60 }, (_, i) => create(plane, `child-${i}`, [ownerOf(owner)])));
+  await remove(plane, "owner", "Orphan");
+  const txn = plane.kv.txn.bind(plane.kv);
+  let [pending, most] = [0, 0];
+  plane.kv.txn = (...given) => {
+    most = Math.max(most, ++pending);
+    return txn(...given).finally(() => pending--);
+  };
+  start(t, plane);
+  await plane.until(at("owner"), isGone);
+  const { items } = await plane.store("", "configmaps").list({ namespace: NAMESPACE });
+  t.is(items.filter((item) => !item.metadataValue("ownerReferences")).length, 60);
+  t.true(most <= 32, `${most} writes at once`);
+});
+
 test("a collector that starts late finds what was left behind before it", async (t) => {
   const plane = await controlPlane(t);
   const owner = await create(plane, "owner");

@@ -15,6 +15,8 @@ import { FOREGROUND, ORPHAN, OwnerLookup } from "./owner-lookup.ts";
 import { OwnerWatch } from "./owner-watch.ts";
 
 const CONCURRENCY = 20;
+/** Bound: the writes of all dependents at once would hold up, or crowd out, those of clients. */
+const ORPHANS_AT_ONCE = 32;
 
 interface Item extends ObjectName {
   readonly store: ResourceStore;
@@ -108,7 +110,15 @@ export class GarbageCollector implements Controller {
   async #orphanDependents(item: Item): Promise<void> {
     if (!(await this.#watch?.untilCaughtUp())) return;
     const dependents = this.#graph.dependentsOf(item.uid).map(({ key }) => parseGraphKey(key));
-    await Promise.all(dependents.map((dependent) => this.#removeOwners(dependent, [item.uid])));
+    let failure: PromiseRejectedResult | undefined;
+    for (let at = 0; at < dependents.length; at += ORPHANS_AT_ONCE) {
+      // A collector that stops does not wait for the rest.
+      if (!(await this.#watch?.untilCaughtUp())) return;
+      const batch = dependents.slice(at, at + ORPHANS_AT_ONCE);
+      const results = await Promise.allSettled(batch.map((one) => this.#removeOwners(one, [item.uid])));
+      failure ??= results.find((result) => result.status === "rejected");
+    }
+    if (failure) throw failure.reason;
     await this.#removeFinalizer(item, ORPHAN);
   }
 
