@@ -7,6 +7,7 @@ import test, { type ExecutionContext } from "ava";
 import { auditFiles, lastLines, linesOf } from "../src/commands/audit/audit-files.ts";
 import { EventFilter, type EventFilterOptions } from "../src/commands/audit/event-filter.ts";
 import { eventLine } from "../src/commands/audit/event-line.ts";
+import { runCommand } from "./support/run-command.ts";
 
 interface Asked {
   readonly user?: string;
@@ -124,4 +125,11 @@ test("the newest events are found first, in a log of any size and the files befo
   await writeFile(log, "302 of the next file\n");
   t.deepEqual(await follower.read(), ["300 begun and ended", "301 last", "302 of the next file"]);
   await follower.close();
+});
+
+test("all events are read as a stream, also those of a compressed log", async (t) => {
+  const log = join(await folderOf(t), "audit.log.gz");
+  const text = `${event({ user: "first" })}\n${event({ user: "second" })}\n`;
+  await writeFile(log, gzipSync(text));
+  t.is((await runCommand(["audit", "tail", log, "-n", "0"])).stdout, text);
 });

@@ -99,7 +99,9 @@ async function tail(given: string | undefined, flags: TailFlags): Promise<void> 
   if (count === 0) {
     for (const file of newestFirst.slice(1).reverse())
       for await (const line of files.linesOf(file)) show(line);
-    end = 0;
+    // Bound: as a stream, since a log may be longer than a string. The follower reads only what is added.
+    ({ end } = await files.lastLines(path, 1, () => true));
+    for await (const line of files.linesOf(path, end)) show(line);
   } else {
     let found: string[] = [];
     for (const file of newestFirst) {

@@ -34,9 +34,10 @@ export async function auditFiles(path: string): Promise<string[]> {
   ];
 }
 
-/** All lines of a file in their order. */
-export async function* linesOf(file: string): AsyncGenerator<string> {
-  const stream = createReadStream(file);
+/** The lines of a file, or of its first `bytes`, in their order. */
+export async function* linesOf(file: string, bytes = Number.POSITIVE_INFINITY): AsyncGenerator<string> {
+  if (bytes === 0) return;
+  const stream = createReadStream(file, { end: bytes - 1 });
   yield* createInterface({ input: file.endsWith(".gz") ? stream.pipe(createGunzip()) : stream });
 }
 
