@@ -7,6 +7,7 @@ import { ENDPOINT_FLAGS, openExternalEtcd } from "@quorate/store-server/external
 import test from "ava";
 import { checkCluster } from "../src/commands/check/check-cluster.ts";
 import { readCommandLines } from "../src/commands/check/command-lines.ts";
+import { renderTable } from "../src/terminal/render-table.ts";
 import { aloneFlags, startStore } from "./store-process.ts";
 import { runCommand } from "./support/run-command.ts";
 
@@ -169,4 +170,9 @@ test("a running store and its snapshot give the same unreadable objects, and sta
     objects: live.objects,
     programs: [{ flags: [] }, { flags: [{ flag: "--x" }] }],
   });
+});
+
+test("the table of unreadable objects may have more rows than a call has arguments", (t) => {
+  const rows = Array.from({ length: 150_000 }, () => ["key", "why"]);
+  t.is(renderTable(rows).length, rows.length * "key  why\n".length);
 });

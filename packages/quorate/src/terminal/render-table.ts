@@ -4,7 +4,9 @@ import { escapeControlCharacters } from "@quorate/base";
 /** The first row is the heading; columns are as wide as their widest cell, two spaces apart. */
 export function renderTable(cells: readonly (readonly string[])[]): string {
   const rows = cells.map((row) => row.map((cell) => escapeControlCharacters(cell)));
-  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
+  const widths = rows[0]!.map((_, column) =>
+    rows.reduce((most, row) => Math.max(most, row[column]!.length), 0),
+  );
   const line = (row: readonly string[]) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  ");
   return `${rows.map((row) => line(row).trimEnd()).join("\n")}\n`;
 }
