@@ -3,7 +3,7 @@ import { CodedError, hasCode } from "@quorate/base";
 import { addToGroup, objectIn, stringIn } from "@quorate/object";
 import { CRDS, rankOf, TRANSIENT } from "./kind-rules.ts";
 import type { Past, Target } from "./past.ts";
-import { type Item, resourceName, type UndoApi } from "./undo-api.ts";
+import { type Item, type Resource, resourceName, type UndoApi } from "./undo-api.ts";
 
 /** What the search found. */
 export interface FoundObjects {
@@ -15,6 +15,14 @@ export interface FoundObjects {
   readonly hidden: readonly string[];
   /** CRDs of that moment that are gone and not among the items: their objects could not be searched. */
   readonly lostCrds: readonly string[];
+}
+
+/** Bound: the pods of a large cluster don't fit in memory, so `item` is kept only for what is selected. */
+interface Listed {
+  readonly resource: Resource;
+  readonly namespace: string;
+  readonly uid: string;
+  item?: Item;
 }
 
 /** Rejects with FORBIDDEN if the caller can't read the target, or all contents of a namespace. */
@@ -40,8 +48,8 @@ export async function findObjects(
     return targetName === CRDS && resourceName(resource) === target.name;
   };
   const isWide = isNamespace || target.isRelease || !target.resource.isNamespaced;
-  const selected = new Set<Item>();
-  const dependents = new Map<string, Item[]>();
+  const selected = new Set<Listed>();
+  const dependents = new Map<string, Listed[]>();
   const hidden: string[] = [];
   const lostCrds: string[] = [];
   const served = new Set(api.resources.map(resourceName));
@@ -51,9 +59,11 @@ export async function findObjects(
     try {
       for await (const object of past.list(resource, namespace, revision)) {
         const item = { resource, object };
-        if (isRoot(item) || isContent(item)) selected.add(item);
+        const { namespace = "", uid = "", ownerReferences = [] } = object.metadata;
+        const listed: Listed = { resource, namespace, uid };
+        if (isRoot(item) || isContent(item)) selected.add(Object.assign(listed, { item }));
         else if (name === CRDS && !served.has(object.metadata.name!)) lostCrds.push(object.metadata.name!);
-        for (const { uid } of object.metadata.ownerReferences ?? []) addToGroup(dependents, uid, item);
+        for (const owner of ownerReferences) addToGroup(dependents, owner.uid, listed);
       }
     } catch (error) {
       const status = hasCode(error, "API_REFUSED") && error.details?.["status"];
@@ -68,10 +78,29 @@ export async function findObjects(
     }
   }
   // A Set's iterator also visits what is added on the way.
-  for (const { object } of selected) {
-    for (const dependent of dependents.get(object.metadata.uid ?? "") ?? []) selected.add(dependent);
+  for (const { uid } of selected) for (const dependent of dependents.get(uid) ?? []) selected.add(dependent);
+  const items = await readItems([...selected], past, revision);
+  return { roots: items.filter(isRoot), items: inWritingOrder(items), hidden, lostCrds };
+}
+
+/** Lists the resources of the selected dependents again. Rejects with NO_HISTORY if one is missing now. */
+async function readItems(selected: readonly Listed[], past: Past, revision: number): Promise<Item[]> {
+  const unread = new Map<Resource, Listed[]>();
+  for (const one of selected) if (!one.item) addToGroup(unread, one.resource, one);
+  for (const [resource, group] of unread) {
+    const byUid = new Map(group.map((one) => [one.uid, one]));
+    const { namespace } = group[0]!;
+    const scope = group.every((one) => one.namespace === namespace) ? namespace : "";
+    for await (const object of past.list(resource, scope, revision)) {
+      const one = byUid.get(object.metadata.uid ?? "");
+      if (one) one.item = { resource, object };
+    }
   }
-  return { items: inWritingOrder([...selected]), roots: [...selected].filter(isRoot), hidden, lostCrds };
+  return selected.map(({ item, resource }) => {
+    if (item) return item;
+    // An aggregated API server lists its present state, whatever the revision.
+    throw new CodedError("NO_HISTORY", `${resourceName(resource)} changed during the search: run this again`);
+  });
 }
 
 function inWritingOrder(items: Item[]): Item[] {
