@@ -2,10 +2,12 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
-import { type KubernetesObject, objectsIn, parseJson } from "@quorate/object";
+import { type KubernetesObject, objectsIn, parseJson, stringIn } from "@quorate/object";
 import type { ApiClient } from "./api-client.ts";
 
 const PAUSE_MS = 500;
+/** Bound: objects in one response. All pods of a large cluster are longer than a string can be. */
+const PAGE_OBJECTS = 500;
 /** A watch that is silent for this long is restarted: bookmarks arrive every minute. */
 const SILENCE_MS = 180_000;
 
@@ -58,12 +60,19 @@ export class Reflector {
   }
 
   async #list(): Promise<string> {
-    const { api, path } = this.#options;
-    const list = await api.call("GET", path);
+    const pages: KubernetesObject[] = [];
+    let token = "";
+    do {
+      const query = { limit: String(PAGE_OBJECTS), ...(token && { continue: token }) };
+      const page = await this.#options.api.call("GET", this.#pathWith(query));
+      pages.push(page);
+      token = stringIn(page.metadata, "continue");
+    } while (token !== "");
+    const list = pages[0]!;
     const there = new Set<string>();
     // Compat: list items have no kind and apiVersion.
     const of = { kind: list.kind.replace(/List$/, ""), apiVersion: list.apiVersion };
-    for (const item of objectsIn(list, "items") as unknown as KubernetesObject[]) {
+    for (const item of pages.flatMap((page) => objectsIn(page, "items")) as unknown as KubernetesObject[]) {
       there.add(item.metadata.uid!);
       this.#seen({ ...of, ...item });
     }
@@ -74,15 +83,19 @@ export class Reflector {
 
   /** Resolves when the server ends the watch normally. */
   async #watch(resourceVersion: string): Promise<void> {
-    const { api, path } = this.#options;
-    const query = new URLSearchParams({ watch: "1", allowWatchBookmarks: "true", resourceVersion });
-    const response = await api.open("GET", `${path}${path.includes("?") ? "&" : "?"}${query}`);
+    const query = { watch: "1", allowWatchBookmarks: "true", resourceVersion };
+    const response = await this.#options.api.open("GET", this.#pathWith(query));
     this.#response = response;
     if (this.#isStopped) response.destroy();
     response.setTimeout(SILENCE_MS);
     for await (const line of linesOf(response)) {
       if (!this.#dispatch(parseJson(line) as { type: string; object: KubernetesObject })) return;
     }
+  }
+
+  #pathWith(query: Record<string, string>): string {
+    const { path } = this.#options;
+    return `${path}${path.includes("?") ? "&" : "?"}${new URLSearchParams(query)}`;
   }
 
   /** False if a relist is needed. */
