@@ -8,6 +8,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
+import { inBatches } from "./in-batches.ts";
 import { ineligibleReason } from "./node-fit.ts";
 import type { ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
@@ -105,10 +106,13 @@ async function sync(
     .filter((node) => ineligibleReason(sample, node) === undefined)
     .map((node) => node.metadata.name!);
   const isOld = ({ metadata }: KubernetesObject): boolean => metadata.labels?.[HASH_LABEL] !== hash;
-  await Promise.all(wanted.filter((node) => !byNode.has(node)).map((node) => pods.create(podFor(set, node))));
+  const missing = wanted.filter((node) => !byNode.has(node));
+  await inBatches(missing, (node) => pods.create(podFor(set, node)));
   // An adopted pod may be the second on its node.
-  const staying = [...byNode].filter(([node]) => wanted.includes(node)).map(([, pod]) => pod);
-  for (const pod of own) if (!staying.includes(pod)) await pods.delete(pod);
+  const eligible = new Set(wanted);
+  const staying = [...byNode].filter(([node]) => eligible.has(node)).map(([, pod]) => pod);
+  const kept = new Set(staying);
+  for (const pod of own) if (!kept.has(pod)) await pods.delete(pod);
   const strategy = objectIn(set.spec, "updateStrategy");
   if (stringIn(strategy, "type") !== "OnDelete") {
     const limit = share(objectIn(strategy, "rollingUpdate")["maxUnavailable"], wanted.length, true);

@@ -64,7 +64,8 @@ function followingPods(
   pods: ObjectCache,
 ): OwnerController {
   pods.onChange((pod, before = pod) => {
-    controller.addAll([...services.all()].filter((one) => isSelected(one, pod) || isSelected(one, before)));
+    const near = services.inNamespace(pod.metadata.namespace);
+    controller.addAll(near.filter((one) => isSelected(one, pod) || isSelected(one, before)));
   });
   return controller;
 }
@@ -73,13 +74,15 @@ function followingPods(
 function selectedPods(service: KubernetesObject, pods: ObjectCache): KubernetesObject[] {
   const hasAddress = ({ status }: KubernetesObject) =>
     stringIn(status, "podIP") !== "" && !["Succeeded", "Failed"].includes(stringIn(status, "phase"));
-  const selected = [...pods.all()].filter((pod) => isSelected(service, pod) && hasAddress(pod));
+  const near = pods.inNamespace(service.metadata.namespace);
+  const selected = near.filter((pod) => isSelected(service, pod) && hasAddress(pod));
   return selected.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1)).slice(0, ENDPOINTS_MAX);
 }
 
-function isSelected({ metadata, spec }: KubernetesObject, pod: KubernetesObject): boolean {
+/** For a pod in the Service's namespace. */
+function isSelected({ spec }: KubernetesObject, pod: KubernetesObject): boolean {
   const selector = Object.entries(stringMapIn(spec, "selector"));
-  if (selector.length === 0 || metadata.namespace !== pod.metadata.namespace) return false;
+  if (selector.length === 0) return false;
   return selector.every(([key, value]) => pod.metadata.labels?.[key] === value);
 }
 

@@ -11,6 +11,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
+import { inBatches } from "./in-batches.ts";
 import { failureAction, hasTooManyRestarts } from "./job-failures.ts";
 import { completedIndexes, formatIndexes, freeIndexes, indexedPod, indexOf } from "./job-indexes.ts";
 import { hasCondition, keyOf, type ObjectCache } from "./object-cache.ts";
@@ -146,15 +147,16 @@ async function sync(
     const missing = waitMs > 0 ? 0 : Math.min(parallelism, left) - active.length;
     const indexes = freeIndexes(new Set([...completed, ...active.map(indexOf)]), missing);
     const template = objectIn(spec, "template");
-    const made = await Promise.all(
-      indexes.map((index) => pods.create(isIndexed ? indexedPod(job, index) : podOf(job, template))),
+    const made = await inBatches(indexes, (index) =>
+      pods.create(isIndexed ? indexedPod(job, index) : podOf(job, template)),
     );
     const surplus = byDeletionOrder(active).slice(0, Math.max(active.length - parallelism, 0));
-    await Promise.all(surplus.map((pod) => pods.delete(pod)));
-    running = [...active.filter((pod) => !surplus.includes(pod)), ...made];
+    await inBatches(surplus, (pod) => pods.delete(pod));
+    const deleted = new Set(surplus);
+    running = [...active.filter((pod) => !deleted.has(pod)), ...made];
     if (waitMs === 0) waitMs = deadlineMs > 0 ? Date.parse(startTime) + deadlineMs - Date.now() : undefined;
   } else if (outcome !== COMPLETE) {
-    await Promise.all(active.map((pod) => pods.delete(pod)));
+    await inBatches(active, (pod) => pods.delete(pod));
     if (outcome !== undefined) failed += active.length;
     running = [];
   }

@@ -34,11 +34,39 @@ export function keyOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace ?? ""}/${metadata.name}`;
 }
 
+/** Uids by a key that is derived from the object. */
+class UidIndex {
+  readonly #keyOf: (object: KubernetesObject) => string;
+  readonly #uids = new Map<string, Set<string>>();
+
+  constructor(keyOf: (object: KubernetesObject) => string) {
+    this.#keyOf = keyOf;
+  }
+
+  get(key: string): Iterable<string> {
+    return this.#uids.get(key) ?? [];
+  }
+
+  set(object: KubernetesObject, before: KubernetesObject | undefined): void {
+    const key = this.#keyOf(object);
+    if (before !== undefined && this.#keyOf(before) !== key) this.delete(before);
+    this.#uids.set(key, (this.#uids.get(key) ?? new Set<string>()).add(object.metadata.uid!));
+  }
+
+  delete(object: KubernetesObject): void {
+    const key = this.#keyOf(object);
+    const uids = this.#uids.get(key);
+    uids?.delete(object.metadata.uid!);
+    if (uids?.size === 0) this.#uids.delete(key);
+  }
+}
+
 /** What all views of one cache share. */
 interface CacheState {
   readonly of: CachedResource;
   readonly objects: Map<string, KubernetesObject>;
-  readonly byOwner: Map<string, Set<string>>;
+  /** A name has two uids while the watch has yet to report the deletion of the former object. */
+  readonly indexes: Readonly<Record<"key" | "namespace" | "owner", UidIndex>>;
   readonly listeners: ChangeListener[];
   /** Resolves once the first list is in the cache. */
   synced?: Promise<void>;
@@ -61,7 +89,12 @@ export class ObjectCache {
 
   /** Watches until `stop`. */
   static watch(api: ApiClient, of: CachedResource, log: Log): ObjectCache {
-    const state: CacheState = { of, objects: new Map(), byOwner: new Map(), listeners: [] };
+    const indexes = {
+      key: new UidIndex(keyOf),
+      namespace: new UidIndex(({ metadata }) => metadata.namespace ?? ""),
+      owner: new UidIndex(ownerKeyOf),
+    };
+    const state: CacheState = { of, objects: new Map(), indexes, listeners: [] };
     const cache = new ObjectCache(api, "", state, []);
     state.synced = new Promise((listed) => {
       state.reflector = new Reflector(
@@ -94,8 +127,7 @@ export class ObjectCache {
   }
 
   find(key: string): KubernetesObject | undefined {
-    for (const object of this.#state.objects.values()) if (keyOf(object) === key) return object;
-    return undefined;
+    return this.#indexed("key", key)[0];
   }
 
   findByUid(uid: string): KubernetesObject | undefined {
@@ -103,12 +135,12 @@ export class ObjectCache {
   }
 
   inNamespace(namespace: string | undefined): KubernetesObject[] {
-    return [...this.#state.objects.values()].filter(({ metadata }) => metadata.namespace === namespace);
+    return this.#indexed("namespace", namespace ?? "");
   }
 
   /** Those that the object of this uid controls. */
   ownedBy(uid: string): KubernetesObject[] {
-    return [...(this.#state.byOwner.get(uid) ?? [])].map((one) => this.#state.objects.get(one)!);
+    return this.#indexed("owner", uid);
   }
 
   /** Those of a namespace that have no controller. */
@@ -207,9 +239,7 @@ export class ObjectCache {
     const known = this.#state.objects.get(uid);
     if (known !== undefined && revisionOf(known) > revisionOf(object)) return;
     this.#state.objects.set(uid, object);
-    const owner = ownerKeyOf(object);
-    if (known !== undefined && ownerKeyOf(known) !== owner) this.#disown(known);
-    this.#state.byOwner.set(owner, (this.#state.byOwner.get(owner) ?? new Set<string>()).add(uid));
+    for (const index of Object.values(this.#state.indexes)) index.set(object, known);
     for (const listener of this.#state.listeners) listener(object, known);
   }
 
@@ -217,15 +247,12 @@ export class ObjectCache {
     const known = this.#state.objects.get(uid);
     if (known === undefined) return;
     this.#state.objects.delete(uid);
-    this.#disown(known);
+    for (const index of Object.values(this.#state.indexes)) index.delete(known);
     for (const listener of this.#state.listeners) listener(known);
   }
 
-  #disown(object: KubernetesObject): void {
-    const owner = ownerKeyOf(object);
-    const owned = this.#state.byOwner.get(owner);
-    owned?.delete(object.metadata.uid!);
-    if (owned?.size === 0) this.#state.byOwner.delete(owner);
+  #indexed(index: keyof CacheState["indexes"], key: string): KubernetesObject[] {
+    return Array.from(this.#state.indexes[index].get(key), (uid) => this.#state.objects.get(uid)!);
   }
 }
 

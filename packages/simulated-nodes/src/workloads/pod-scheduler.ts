@@ -5,7 +5,15 @@
 import { type Log, messageOf, SystemClock } from "@quorate/base";
 import { type ApiClient, ApiError } from "@quorate/client";
 import { WorkQueue } from "@quorate/client/work-queue";
-import { formatTime, type KubernetesObject, listIn, numberIn, objectsIn, stringIn } from "@quorate/object";
+import {
+  addToGroup,
+  formatTime,
+  type KubernetesObject,
+  listIn,
+  numberIn,
+  objectsIn,
+  stringIn,
+} from "@quorate/object";
 import { EventWriter } from "../pods/event-writer.ts";
 import { unfitReason } from "./node-fit.ts";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
@@ -36,6 +44,8 @@ export class PodScheduler {
   readonly #nodes: ObjectCache;
   readonly #claims: ObjectCache;
   readonly #namespaces: ObjectCache;
+  /** Keys by uid of the pods that wait for a node. */
+  readonly #waiting = new Map<string, string>();
   /** Keys of the pods that fit nowhere at their last attempt. */
   readonly #unschedulable = new Set<string>();
   readonly #events: EventWriter;
@@ -58,13 +68,16 @@ export class PodScheduler {
       failed: (pod, why) => log("debug", "a pod is not bound yet", { pod, why: messageOf(why) }),
     });
     pods.onChange((pod) => {
+      const uid = pod.metadata.uid!;
+      if (isWaiting(pod) && pods.findByUid(uid)) this.#waiting.set(uid, keyOf(pod));
+      else this.#waiting.delete(uid);
       if (isWaiting(pod)) this.#queue.add(keyOf(pod));
       // Another pod's arrival or end may make room, or satisfy an affinity.
       else for (const key of this.#unschedulable) this.#queue.addAfter(`${key}/soon`, SOON_MS);
     });
     for (const cache of [nodes, claims])
       cache.onChange(() => {
-        for (const pod of pods.all()) if (isWaiting(pod)) this.#queue.add(keyOf(pod));
+        for (const key of this.#waiting.values()) this.#queue.add(key);
       });
   }
 
@@ -86,7 +99,7 @@ export class PodScheduler {
     const onNodes = new Map<string, KubernetesObject[]>();
     for (const other of this.#pods.all()) {
       const node = stringIn(other.spec, "nodeName");
-      if (node !== "" && isActive(other)) onNodes.set(node, [...(onNodes.get(node) ?? []), other]);
+      if (node !== "" && isActive(other)) addToGroup(onNodes, node, other);
     }
     const placed = [...this.#nodes.all()].flatMap((node) =>
       (onNodes.get(node.metadata.name!) ?? []).map((other) => ({ pod: other, node })),
