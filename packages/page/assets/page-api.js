@@ -3,6 +3,8 @@
 const KEY = "quorate-token";
 /** Bound: the wait for a response to begin. */
 const TIMEOUT_MS = 12_000;
+/** Bound: objects in one response. All pods of a large cluster are longer than a string can be. */
+const PAGE_OBJECTS = 5000;
 
 /** An error response. */
 export class ApiError extends Error {
@@ -60,6 +62,22 @@ export async function ask(path, { accept = "application/json", method = "GET", b
  */
 export async function json(path, options) {
   return parseJson(await (await ask(path, options)).text());
+}
+
+/**
+ * The pages of a list, all of one revision, from the member's cache, which needs no quorum.
+ *
+ * @param {string} path
+ * @param {{ accept?: string, signal: AbortSignal }} options
+ * @returns {AsyncGenerator<any>}
+ */
+export async function* listPages(path, options) {
+  // Any revision will do, as with resourceVersion=0, but there the limit is ignored.
+  for (let from = "resourceVersion=1&resourceVersionMatch=NotOlderThan"; from !== ""; ) {
+    const page = await json(`${path}${path.includes("?") ? "&" : "?"}limit=${PAGE_OBJECTS}&${from}`, options);
+    yield page;
+    from = page.metadata.continue ? `continue=${encodeURIComponent(page.metadata.continue)}` : "";
+  }
 }
 
 /** Integers that a number would round are kept as strings. @param {string} text */

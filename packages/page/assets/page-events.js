@@ -1,5 +1,5 @@
 /** Live lists of Events, the newest first: those of a namespace, or of one object. */
-import { json, repeat, watch } from "./page-api.js";
+import { listPages, repeat, watch } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { currentRoute, referenceHref } from "./page-route.js";
 import { filterField, RowList } from "./page-table.js";
@@ -32,6 +32,19 @@ function queryOf(object) {
   const name = object?.metadata.name.replace(/[\\,=]/g, "\\$&");
   const fieldSelector = object ? `involvedObject.kind=${object.kind},involvedObject.name=${name}` : "";
   return `${path}?${new URLSearchParams({ fieldSelector })}`;
+}
+
+/** The newest events, oldest first. @param {string} query @param {AbortSignal} signal */
+async function readNewest(query, signal) {
+  /** @type {any[]} */
+  let items = [];
+  let revision = "";
+  for await (const page of listPages(query, { signal })) {
+    items = items.concat(page.items).sort((a, b) => a.metadata.resourceVersion - b.metadata.resourceVersion);
+    items = items.slice(-KEPT_MAX);
+    revision = page.metadata.resourceVersion;
+  }
+  return { items, revision };
 }
 
 /**
@@ -67,15 +80,14 @@ export function eventList(signal, object) {
   };
   const query = queryOf(object);
   repeat(signal, 1000, async () => {
-    const { items, metadata } = await json(`${query}&resourceVersion=0`, { signal }).catch((error) => {
+    const { items, revision } = await readNewest(query, signal).catch((error) => {
       list.fail(error, !object);
       throw error;
     });
     events.clear();
-    /** @type {any[]} */ (items).sort((a, b) => a.metadata.resourceVersion - b.metadata.resourceVersion);
-    for (const event of items.slice(-KEPT_MAX)) keep(event);
+    for (const event of items) keep(event);
     draw();
-    await watch(`${query}&watch=1&resourceVersion=${metadata.resourceVersion}`, { signal }, (change) => {
+    await watch(`${query}&watch=1&resourceVersion=${revision}`, { signal }, (change) => {
       if (change.type === "DELETED") events.delete(change.object.metadata.uid);
       else if (change.type !== "ERROR") keep(change.object);
       draw();

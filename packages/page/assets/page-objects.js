@@ -1,5 +1,5 @@
 /** The object browser: the resources, the objects of one in a live table, and one object in full. */
-import { json, repeat, watch } from "./page-api.js";
+import { listPages, repeat, watch } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { showObject } from "./page-object.js";
 import { collectionPath, findResource, readPermissions, readResources } from "./page-resources.js";
@@ -121,16 +121,24 @@ function tableOf(resource, pane, signal) {
     return (table.rows ?? []).map((/** @type {any} */ row) => rowOf(row, columns, showsNamespace));
   };
   const path = collectionPath(resource, namespace);
+  const readAll = async () => {
+    const listed = [];
+    let revision = "";
+    for await (const page of listPages(path, { accept: TABLE, signal })) {
+      for (const row of take(page)) listed.push(row);
+      revision = page.metadata.resourceVersion;
+    }
+    return { listed, revision };
+  };
   const follow = async () => {
-    // From the member's cache, which needs no quorum.
-    const first = await json(`${path}?resourceVersion=0`, { accept: TABLE, signal }).catch((error) => {
+    const { listed, revision } = await readAll().catch((error) => {
       list.fail(error, resource.isNamespaced);
       throw error;
     });
     rows.clear();
-    for (const row of take(first)) rows.set(row.key, row);
+    for (const row of listed) rows.set(row.key, row);
     draw();
-    const from = `${path}?watch=1&resourceVersion=${first.metadata.resourceVersion}`;
+    const from = `${path}?watch=1&resourceVersion=${revision}`;
     await watch(from, { accept: TABLE, signal }, ({ type, object }) => {
       if (type === "ERROR") return;
       for (const row of take(object)) {

@@ -85,3 +85,22 @@ test("a route survives its URL, whatever the names hold", async (t) => {
   t.like(currentRoute(hrefOf(route)), route);
   t.like(currentRoute("#Objects/%"), { view: "Objects", resource: "%", namespace: "" });
 });
+
+test("a list is read in pages, the first of any revision", async (t) => {
+  const { listPages } = await load("api");
+  const { fetch } = globalThis;
+  const asked: string[] = [];
+  Object.assign(globalThis, {
+    sessionStorage: { getItem: () => null },
+    fetch: async (path: string) =>
+      Response.json({ metadata: { continue: asked.push(path) < 2 ? "a=" : "" } }),
+  });
+  t.teardown(() => void Object.assign(globalThis, { fetch, sessionStorage: undefined }));
+  let pages = 0;
+  for await (const _page of listPages("/events?a=b", {})) pages++;
+  t.is(pages, 2);
+  t.deepEqual(asked, [
+    "/events?a=b&limit=5000&resourceVersion=1&resourceVersionMatch=NotOlderThan",
+    "/events?a=b&limit=5000&continue=a%3D",
+  ]);
+});
