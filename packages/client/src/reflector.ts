@@ -2,12 +2,11 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
-import { type KubernetesObject, objectsIn, parseJson, stringIn } from "@quorate/object";
+import { type KubernetesObject, parseJson } from "@quorate/object";
 import type { ApiClient } from "./api-client.ts";
+import { type ListPage, readPages } from "./pages.ts";
 
 const PAUSE_MS = 500;
-/** Bound: objects in one response. All pods of a large cluster are longer than a string can be. */
-const PAGE_OBJECTS = 500;
 /** A watch that is silent for this long is restarted: bookmarks arrive every minute. */
 const SILENCE_MS = 180_000;
 
@@ -60,25 +59,18 @@ export class Reflector {
   }
 
   async #list(): Promise<string> {
-    const pages: KubernetesObject[] = [];
-    let token = "";
-    do {
-      const query = { limit: String(PAGE_OBJECTS), ...(token && { continue: token }) };
-      const page = await this.#options.api.call("GET", this.#pathWith(query));
-      pages.push(page);
-      token = stringIn(page.metadata, "continue");
-    } while (token !== "");
-    const list = pages[0]!;
+    const { api } = this.#options;
+    // Handlers see nothing of a list that fails half way.
+    const pages: ListPage[] = [];
+    for await (const page of readPages((query) => api.call("GET", this.#pathWith(query)))) pages.push(page);
     const there = new Set<string>();
-    // Compat: list items have no kind and apiVersion.
-    const of = { kind: list.kind.replace(/List$/, ""), apiVersion: list.apiVersion };
-    for (const item of pages.flatMap((page) => objectsIn(page, "items")) as unknown as KubernetesObject[]) {
-      there.add(item.metadata.uid!);
-      this.#seen({ ...of, ...item });
+    for (const object of pages.flatMap(({ objects }) => objects)) {
+      there.add(object.metadata.uid!);
+      this.#seen(object);
     }
     for (const uid of [...this.#uids]) if (!there.has(uid)) this.#gone(uid);
     this.#handlers.listed?.();
-    return list.metadata.resourceVersion ?? "";
+    return pages[0]!.resourceVersion;
   }
 
   /** Resolves when the server ends the watch normally. */

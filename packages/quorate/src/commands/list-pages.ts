@@ -1,8 +1,6 @@
 /** Lists a collection of the API page by page. */
-import type { ApiClient } from "@quorate/client";
-import { fieldOf, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
-
-const PAGE_SIZE = 500;
+import { type ApiClient, readPages } from "@quorate/client";
+import type { KubernetesObject } from "@quorate/object";
 
 /** The objects, each with its apiVersion and kind; `asOf` reads a past revision. Rejects as `client.get`. */
 export async function* listPages(
@@ -10,12 +8,7 @@ export async function* listPages(
   collection: string,
   asOf?: number,
 ): AsyncGenerator<KubernetesObject> {
-  for (let from = asOf === undefined ? "" : `&asOf=${asOf}`; ; ) {
-    const page = await client.get(`${collection}?limit=${PAGE_SIZE}${from}`);
-    const type = { apiVersion: page.apiVersion, kind: stringIn(page, "kind").replace(/List$/, "") };
-    for (const item of objectsIn(page, "items")) yield { ...type, ...item } as unknown as KubernetesObject;
-    const next = stringIn(fieldOf(page, "metadata"), "continue");
-    if (next === "") return;
-    from = `&continue=${encodeURIComponent(next)}`;
-  }
+  const read = (query: Record<string, string>) => client.get(`${collection}?${new URLSearchParams(query)}`);
+  for await (const page of readPages(read, asOf === undefined ? {} : { asOf: String(asOf) }))
+    yield* page.objects;
 }
