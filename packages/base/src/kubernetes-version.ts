@@ -38,7 +38,7 @@ export function versionText(minor: number): string {
 }
 
 /** `v1.37.2` for 37, as in `/version` and a node's kubeletVersion. */
-export function gitVersionOf(release: number): string {
+export function gitVersionOf(release: number = KUBERNETES.minor): string {
   return RELEASES[release]!;
 }
 

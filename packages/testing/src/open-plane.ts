@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Clock, CodedError, SystemClock, seededRandom, systemRandom } from "@quorate/base";
-import { gitVersionOf, KUBERNETES } from "@quorate/base/kubernetes-version";
+import { gitVersionOf } from "@quorate/base/kubernetes-version";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { renderKubeconfig } from "@quorate/cluster-pki/kubeconfig";
 import { type Leadership, selectControllers } from "@quorate/controllers";
@@ -144,7 +144,7 @@ async function wire(
 }
 
 function releaseOf({ served }: PlaneDependencies): string {
-  return gitVersionOf(served.featureGates?.version?.release ?? KUBERNETES.minor);
+  return gitVersionOf(served.featureGates?.version?.release);
 }
 
 /** Simulated nodes and operators with leader election send these while no test runs. */

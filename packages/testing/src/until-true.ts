@@ -1,6 +1,6 @@
 /** Polls a condition in a test. */
 import { setTimeout as pause } from "node:timers/promises";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, messageOf, startTimer } from "@quorate/base";
 import { objectJson } from "@quorate/object";
 
 const POLL_MS = 5;
@@ -9,10 +9,9 @@ const LAST_CHECK_MS = 500;
 const PENDING = Symbol("pending");
 
 async function within<T>(limitMs: number, result: T | Promise<T>): Promise<T | typeof PENDING> {
-  const done = new AbortController();
-  // A longer timer would fire at once.
-  const late = pause(Math.min(limitMs, 2 ** 31 - 1), PENDING, { signal: done.signal });
-  return Promise.race([result, late as Promise<typeof PENDING>]).finally(() => done.abort());
+  const late = Promise.withResolvers<typeof PENDING>();
+  const timer = startTimer(limitMs, () => late.resolve(PENDING));
+  return Promise.race([result, late.promise]).finally(() => timer.cancel());
 }
 
 /** See `ControlPlane.until`. */

@@ -22,7 +22,8 @@
 import { isAtTerminal } from "../terminal/terminal.ts";
 import { isSupervised, type StopOrder } from "./member-report.ts";
 
-const SAME_REQUEST_MS = 500;
+/** Signals this close together are one request. */
+export const SAME_REQUEST_MS = 500;
 
 /** Shutdown requests from any source. */
 export interface StopSignals {

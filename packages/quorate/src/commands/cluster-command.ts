@@ -1,6 +1,6 @@
 /** `quorate cluster`: a whole control plane on this machine, until Ctrl-C. */
 import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
-import { gitVersionOf, KUBERNETES } from "@quorate/base/kubernetes-version";
+import { gitVersionOf } from "@quorate/base/kubernetes-version";
 import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
 import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
@@ -118,7 +118,7 @@ async function runUntilAsked(
         count: flags.nodes,
         runsCommands: flags.runCommands,
         realControllers: flags.realControllers,
-        version: gitVersionOf(featureGates?.version?.release ?? KUBERNETES.minor),
+        version: gitVersionOf(featureGates?.version?.release),
         signal: givenUp.signal,
       });
     }

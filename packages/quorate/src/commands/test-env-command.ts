@@ -10,6 +10,7 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import { KUBERNETES, versionText } from "@quorate/base/kubernetes-version";
+import { SAME_REQUEST_MS } from "@quorate/host/stop-signals";
 import { isAtTerminal } from "@quorate/host/terminal";
 import { readRelease } from "@quorate/server/effective-version";
 import { integer, list } from "@quorate/server/flag-values";
@@ -35,8 +36,6 @@ interface TestEnvFlags extends ServedApiFlags {
 }
 
 const PASSED_ON = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-/** npm passes the terminal's Ctrl-C on, so it arrives twice. */
-const SAME_INTERRUPT_MS = 500;
 /** A SIGINT from `kill` looks like Ctrl-C, and must still reach the command. */
 const LATE_INTERRUPT_MS = 10_000;
 /** The shell's exit codes for a missing program and for death by signal. */
@@ -57,7 +56,7 @@ function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): 
       if (signal === "SIGINT" && isAtTerminal) {
         if (interruptedAt === undefined) setTimeout(() => child.kill(signal), LATE_INTERRUPT_MS).unref();
         interruptedAt ??= performance.now();
-        if (performance.now() - interruptedAt < SAME_INTERRUPT_MS) return;
+        if (performance.now() - interruptedAt < SAME_REQUEST_MS) return;
       }
       child.kill(signal);
     };
