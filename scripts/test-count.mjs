@@ -8,16 +8,32 @@ const FAILED =
   /^\s*(\d+) (?:tests? failed|hooks? failed|unhandled rejections?|uncaught exceptions?|tests? remained pending)/;
 const SKIPPED = /^\s*(\d+) tests? (?:skipped|todo)/;
 const BROKEN = /^\s*[✘×] (?!\[)/;
+const CROSSED = /^\s*[✘×] |^\s*(?:Uncaught exception|Unhandled rejection) in /;
+/** AVA explains the failed tests between two such lines, and ends with its summary. */
+const RULE = /^\s*─$/;
+const SUMMARY = /^\s*\d+ (?:tests?|hooks?|unhandled|uncaught) /;
+const EXPLAINED_LINES_MAX = 60;
 
 export class TestCount {
   passed = 0;
   failed = 0;
   skipped = 0;
   #failedBefore = 0;
+  #failures = [];
+  #explanations = [];
+  #isExplaining = false;
 
   /** Adds one check that has no summary of its own. */
-  add(outcome) {
-    this[outcome]++;
+  add(title, exitCode) {
+    this[exitCode === 0 ? "passed" : "failed"]++;
+    if (exitCode !== 0) this.#failures.push(`  ✘ ${title}`);
+  }
+
+  /** The lines that end the output. They repeat the failures, since a CI service may keep only a log's end. */
+  summary() {
+    const repeated = [...this.#explanations.slice(0, EXPLAINED_LINES_MAX), ...this.#failures];
+    const total = `${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped`;
+    return this.failed === 0 ? [total] : ["== failures", ...repeated, "", total];
   }
 
   startRun() {
@@ -26,6 +42,7 @@ export class TestCount {
 
   /** One line of output, without colours. */
   readLine(line) {
+    this.#noteFailure(line);
     const failed = FAILED.exec(line);
     const skipped = SKIPPED.exec(line);
     if (failed) this.failed += Number(failed[1]);
@@ -36,5 +53,11 @@ export class TestCount {
 
   endRun(exitCode) {
     if (exitCode !== 0 && this.failed === this.#failedBefore) this.failed++;
+  }
+
+  #noteFailure(line) {
+    if (RULE.test(line) || SUMMARY.test(line)) this.#isExplaining = RULE.test(line);
+    else if (CROSSED.test(line)) this.#failures.push(line);
+    else if (this.#isExplaining && line.trim() !== "") this.#explanations.push(line);
   }
 }

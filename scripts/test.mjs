@@ -84,7 +84,7 @@ for (const [title, program, ...args] of [
     count.startRun();
     count.endRun(await run(program, args, (line) => count.readLine(line)));
   } else {
-    count.add((await run(program, args)) === 0 ? "passed" : "failed");
+    count.add(title, await run(program, args));
   }
 }
 
@@ -106,5 +106,5 @@ const turbo = [
 ];
 count.endRun(await run("turbo", turbo, (line) => count.readLine(line)));
 
-process.stdout.write(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped\n`);
+process.stdout.write(`\n${count.summary().join("\n")}\n`);
 process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;
