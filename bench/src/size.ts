@@ -3,7 +3,7 @@ import { mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { onInterrupt } from "./on-interrupt.ts";
 import { positive } from "./positive.ts";
 import { type Phase, SizeRun, type StoreSize } from "./size/size-run.ts";
@@ -36,7 +36,7 @@ function rowOf({ name, seconds, cpuSeconds, memoryBytes, requests, longestMs }: 
 
 async function run(size: StoreSize): Promise<void> {
   await checkRoom(size);
-  const port = (await freePorts(4))[0]!;
+  const port = await freeBasePort(4);
   const folder = await mkdtemp(join(tmpdir(), "quorate-size-"));
   const members = [new SizedMember("m1", folder, port), new SizedMember("m2", folder, port + 2)] as const;
   const clean = async (): Promise<void> => {

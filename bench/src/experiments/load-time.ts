@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { Experiment, Finding, Lab } from "./experiment.ts";
 
 const run = promisify(execFile);
@@ -40,7 +40,7 @@ async function memberSeconds(library: URL): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-load-"));
   try {
     // Its peers' port is ten above.
-    const port = (await freePorts(11))[0]!;
+    const port = await freeBasePort(11);
     return await programSeconds("member", library.href, folder, String(port));
   } finally {
     await rm(folder, { recursive: true, force: true });

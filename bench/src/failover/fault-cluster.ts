@@ -8,7 +8,7 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { Credentials } from "../client/job.ts";
 import { pause } from "../pause.ts";
 import { getText, samplesOf } from "../scrape.ts";
@@ -109,7 +109,7 @@ export class FaultCluster {
       network.clientHost(member),
     ]);
     const files = await makeCertificates(directory, addresses);
-    const base = network.kind === "proxies" ? (await freePorts(count * 2))[0]! : undefined;
+    const base = network.kind === "proxies" ? await freeBasePort(count * 2) : undefined;
     for (let index = 0; index < count; index++) {
       members.push({
         index,

@@ -7,7 +7,7 @@ import { execFile } from "node:child_process";
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { promisify } from "node:util";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { PeerNetwork, PeerPlace } from "./peer-network.ts";
 
 const run = promisify(execFile);
@@ -112,7 +112,7 @@ export class ProxyNetwork implements PeerNetwork {
   }
 
   static async start(members: number, pidOf: (member: number) => number | undefined): Promise<ProxyNetwork> {
-    const base = (await freePorts(members * 2))[0]!;
+    const base = await freeBasePort(members * 2);
     const url = (port: number) => `https://${HOST}:${port}`;
     const places = Array.from({ length: members }, (_, member) => ({
       listenUrl: url(base + member * 2),

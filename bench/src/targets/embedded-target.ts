@@ -9,7 +9,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { runInProcess } from "../client/job-process.ts";
 import type { Target } from "../target.ts";
 import { makeCertificates } from "./certificates.ts";
@@ -51,7 +51,7 @@ export async function startEmbedded(members: number): Promise<Target> {
   };
   try {
     const files = await makeCertificates(directory);
-    const base = (await freePorts(members))[0]!;
+    const base = await freeBasePort(members);
     const initialCluster = Array.from(
       { length: members },
       (_, i) => `m${i}=https://127.0.0.1:${base + i}`,

@@ -6,7 +6,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { Target } from "../target.ts";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { type ServerChild, startChild, untilReady } from "./child.ts";
@@ -104,7 +104,7 @@ function startMembers(options: QuorateOptions, directory: string, files: Certifi
 async function basePortOf(directory: string, members: number): Promise<number> {
   const file = join(directory, "base-port");
   const known = await readFile(file, "utf8").catch(() => "");
-  const base = Number(known) || (await freePorts(PEER_PORT_OFFSET + members))[0]!;
+  const base = Number(known) || (await freeBasePort(PEER_PORT_OFFSET + members));
   await writeFile(file, String(base));
   return base;
 }

@@ -7,7 +7,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { Target } from "../target.ts";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { type ServerChild, startChild, untilReady } from "./child.ts";
@@ -59,7 +59,7 @@ export async function startReference(
     const started = performance.now();
     const etcd = await startStoreCluster(members, directory, files, etcdCommand(binaries));
     children.push(...etcd.children);
-    const base = (await freePorts(members))[0]!;
+    const base = await freeBasePort(members);
     const endpoints = etcd.urls.map((_, member) => `https://127.0.0.1:${base + member}`);
     const servers = etcd.urls.map((url, member) =>
       startChild(

@@ -5,7 +5,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { Side, Target } from "../target.ts";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { type ServerChild, startChild, untilReady } from "./child.ts";
@@ -60,7 +60,7 @@ export async function startStoreCluster(
   command: StoreCommand,
   environment: Readonly<Record<string, string>> = {},
 ): Promise<StoreCluster> {
-  const base = (await freePorts(members * 2))[0]!;
+  const base = await freeBasePort(members * 2);
   const urls = Array.from({ length: members }, (_, member) => ({
     client: `https://127.0.0.1:${base + member * 2}`,
     peer: `https://127.0.0.1:${base + member * 2 + 1}`,

@@ -2,9 +2,9 @@ import { globSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { freeBasePort } from "@quorate/base/free-ports";
 import test from "ava";
 import { clientTools } from "./support/client-tools.ts";
-import { freeBasePort } from "./support/free-ports.ts";
 import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
 
 async function backedUpUntil(folder: string): Promise<number> {

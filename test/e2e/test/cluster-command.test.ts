@@ -5,9 +5,9 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freeBasePort } from "@quorate/base/free-ports";
 import test, { type ExecutionContext } from "ava";
 import { FollowedProgram } from "./support/followed-program.ts";
-import { freeBasePort } from "./support/free-ports.ts";
 import { MemberClient } from "./support/member-client.ts";
 
 const COMMAND = fileURLToPath(new URL("../bin/quorate.mjs", import.meta.resolve("quorate")));

@@ -4,8 +4,8 @@ import { get } from "node:https";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
+import { freeBasePort } from "@quorate/base/free-ports";
 import test from "ava";
-import { freeBasePort } from "./support/free-ports.ts";
 import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
 
 /** With the data directory in the test's folder. */

@@ -1,12 +1,12 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freeBasePort } from "@quorate/base/free-ports";
 import test from "ava";
 import { type ControlPlane, startControlPlane } from "quorate";
 import { clientTools } from "./support/client-tools.ts";
 import { findProgram } from "./support/find-program.ts";
 import { FollowedProgram } from "./support/followed-program.ts";
-import { freeBasePort } from "./support/free-ports.ts";
 import { type RunOptions, runProgram } from "./support/run-program.ts";
 
 let plane: ControlPlane;

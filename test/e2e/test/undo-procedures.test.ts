@@ -1,8 +1,8 @@
 import { cp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { freeBasePort } from "@quorate/base/free-ports";
 import test from "ava";
 import { clientTools } from "./support/client-tools.ts";
-import { freeBasePort } from "./support/free-ports.ts";
 import { commandsOf, IS_LONG, Terminal } from "./support/procedure.ts";
 
 const CRD = {

@@ -4,10 +4,10 @@
 import { generateKeyPairSync } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { ApiClient } from "./api-client.ts";
 import { findProgram } from "./find-program.ts";
 import { FollowedProgram } from "./followed-program.ts";
-import { freeBasePort } from "./free-ports.ts";
 
 /** A token that may do all. */
 const TOKEN = "e2e-admin";

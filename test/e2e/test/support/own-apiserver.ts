@@ -1,11 +1,11 @@
 /** `quorate serve` on a store that others run, with certificates and a kubeconfig of its own making. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { parse } from "yaml";
 import { ApiClient } from "./api-client.ts";
 import { clientTools } from "./client-tools.ts";
 import { FollowedProgram } from "./followed-program.ts";
-import { freeBasePort } from "./free-ports.ts";
 import { runProgram } from "./run-program.ts";
 import { quorate } from "./store-cluster.ts";
 

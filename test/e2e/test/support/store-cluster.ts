@@ -6,8 +6,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { FollowedProgram } from "./followed-program.ts";
-import { freeBasePort } from "./free-ports.ts";
 
 /** What is started, and what stands before the flags. */
 export type StoreCommand = readonly [program: string, ...args: string[]];

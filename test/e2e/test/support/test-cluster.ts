@@ -5,10 +5,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { LocalCluster } from "quorate";
 import { clientTools } from "./client-tools.ts";
 import { FollowedProgram } from "./followed-program.ts";
-import { freeBasePort } from "./free-ports.ts";
 import { type ProgramResult, type RunOptions, runProgram } from "./run-program.ts";
 
 /** Ports in a row that a cluster may take. */

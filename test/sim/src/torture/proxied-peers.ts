@@ -3,7 +3,7 @@
  * link is cut, keeps them silently. Who dials is read from the hello that every peer connection begins with.
  */
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import type { MemberPlace, PeerNetwork } from "./peer-network.ts";
 
 const HOST = "127.0.0.1";
@@ -54,7 +54,7 @@ class ProxyPlace implements MemberPlace {
 
   /** Listens on a free port in front of another. */
   static async listen(isCut: IsCut): Promise<ProxyPlace> {
-    const target = (await freePorts(1))[0]!;
+    const target = await freeBasePort(1);
     let place: ProxyPlace | undefined;
     const server = createServer((socket) => place!.#accept(socket));
     await new Promise<void>((resolve, reject) => {

@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "@quorate/base/free-ports";
+import { freeBasePort } from "@quorate/base/free-ports";
 import { canUseNamespaces, HeldSyncs } from "@quorate/bench/faults";
 import { EtcdAdminClient } from "@quorate/etcd-api";
 import { mutantEnvironment } from "../mutant/preload-mutant.ts";
@@ -149,7 +149,7 @@ export class StoreCluster {
       name: `m${number}`,
       dataDir: (await this.#disks?.add(number)) ?? join(this.folder, `m${number}`),
       place,
-      clientPort: (await freePorts(1))[0]!,
+      clientPort: await freeBasePort(1),
       initialCluster,
       isNewCluster,
       environment: joined(this.#environment, this.#disks?.environment(number) ?? {}),
