@@ -40,6 +40,12 @@ export async function* watchEvents<T>(
   while (!isClosed()) {
     // Initial events don't tell of deletions: what is not among them is gone.
     const missing = new Set(version === "" ? known.keys() : []);
+    const forget = (key: string) => {
+      const { object } = eventIn(known.get(key)!);
+      known.delete(key);
+      missing.delete(key);
+      return object;
+    };
     try {
       for await (const line of linesOf(await open(version))) {
         const { type, object } = eventIn(line);
@@ -47,14 +53,13 @@ export async function* watchEvents<T>(
         if (type === "ERROR") throw Object.assign(new Error(object.message), { code: object.code });
         // The initial events are in name order, not revision order; a bookmark ends them.
         if (version !== "" || type === "BOOKMARK") version = object.metadata.resourceVersion;
-        const key = `${object.metadata.namespace}/${object.metadata.name}`;
-        for (const other of type === "BOOKMARK" ? missing : missing.has(key) ? [key] : []) {
-          missing.delete(other);
-          const last = eventIn(known.get(other)!).object;
-          known.delete(other);
-          if (last.metadata.uid !== object.metadata.uid) yield { type: "DELETED", object: last };
+        if (type === "BOOKMARK") {
+          for (const key of missing) yield { type: "DELETED", object: forget(key) };
+          continue;
         }
-        if (type === "BOOKMARK") continue;
+        const key = `${object.metadata.namespace}/${object.metadata.name}`;
+        const former = missing.has(key) ? forget(key) : undefined;
+        if (former && former.metadata.uid !== object.metadata.uid) yield { type: "DELETED", object: former };
         if (type === "DELETED") known.delete(key);
         else known.set(key, line);
         yield { type, object };
