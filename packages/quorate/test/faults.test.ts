@@ -185,6 +185,8 @@ test("a watch that has expired reports what was deleted meanwhile", async (t) =>
   faults.order({ fault: "stale-read", ms: 3_600_000, times: 1 });
   for (const name of "ab") await client.delete(named(name));
   await client.create(named("b"));
+  // Watchers are woken in batches, and a fault that this watch has not met would hit the next one.
+  await plane.until(() => faults.log.length === 1);
   faults.order({ fault: "expired-watch", times: 1 });
   faults.order({ fault: "dropped-watch", ms: 0, times: 1 });
   t.deepEqual([await next(), await next()], ["DELETED b", "ADDED b"]);
