@@ -39,6 +39,7 @@ export { cloneObject } from "./clone-object.ts";
 export { envReferences, volumeReferences } from "./config-references.ts";
 export { type ContinueToken, decodeContinue, encodeContinue } from "./continue-token.ts";
 export { parseCronSchedule } from "./cron-schedule.ts";
+export { validateDomainPath } from "./domain-path.ts";
 export { ERROR_CHARACTERS_MAX, ERRORS_MAX, errorTexts, MORE_ERRORS } from "./error-limit.ts";
 export {
   duplicate,

@@ -12,7 +12,12 @@
  * Each constrained mode also needs `impersonate-on:<mode>:<verb>` on what is requested. Constrained modes
  * never allow `system:masters`.
  */
-import { checkDns1123Label, checkDns1123Subdomain, type StatusError } from "@quorate/object";
+import {
+  checkDns1123Label,
+  checkDns1123Subdomain,
+  type StatusError,
+  validateDomainPath,
+} from "@quorate/object";
 import {
   AUTHENTICATED_GROUP,
   boundNodeOf,
@@ -42,8 +47,6 @@ const NODE = /^system:node:(.+)$/;
 const ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
 /** From so many groups or extra values on, a permission on the name `*` stands for all of them. */
 const MANY = 4;
-/** A domain, and an HTTP path in lower case. */
-const EXTRA_KEY = /^([^/]+)\/[a-z0-9/\-._~%!$&'()*+,;=:]+$/;
 
 const WAYS: readonly Way[] = [
   {
@@ -170,8 +173,7 @@ function forbiddenParts({ groups, extra }: WantedUser): { resource: string; why:
 }
 
 function isExtraKey(key: string): boolean {
-  const domain = EXTRA_KEY.exec(key)?.[1];
-  return domain !== undefined && checkDns1123Subdomain(domain).length === 0;
+  return key === key.toLowerCase() && validateDomainPath("key", key).length === 0;
 }
 
 /** A permission for everything that is named. */

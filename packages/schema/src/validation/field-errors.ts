@@ -27,6 +27,7 @@ import {
   stringIn,
   tooLong,
   tooMany,
+  validateDomainPath,
 } from "@quorate/object";
 import { IMMUTABLE, validateLabels } from "./metadata.ts";
 
@@ -45,8 +46,6 @@ export interface EnumOptions {
 export const POINTER: EnumOptions = { optional: true, pointer: true };
 
 const DRIVER_NAME_MAX = 63;
-const HTTP_PATH = String.raw`[A-Za-z0-9/\-._~%!$&'()*+,;=:]+`;
-const HTTP_PATH_PATTERN = new RegExp(`^${HTTP_PATH}$`);
 
 /** Ends the validation of an object that has more errors than a response lists. */
 class TooManyErrors extends Error {
@@ -153,19 +152,7 @@ export class FieldErrors {
 
   /** A domain, a slash and a name: `acme.io/foo`. */
   domainPath(field: string, path: string): void {
-    const slash = path.indexOf("/");
-    if (path === "") this.required(field);
-    else if (slash <= 0 || slash === path.length - 1) {
-      this.invalid(field, path, 'must be a domain-prefixed path (such as "acme.io/foo")');
-    } else {
-      for (const text of checkDns1123Subdomain(path.slice(0, slash))) {
-        this.invalid(field, path.slice(0, slash), text);
-      }
-      const rest = path.slice(slash + 1);
-      if (!HTTP_PATH_PATTERN.test(rest)) {
-        this.invalid(field, rest, `Invalid path (regex used for validation is '${HTTP_PATH}')`);
-      }
-    }
+    this.addAll(validateDomainPath(field, path));
   }
 
   label(field: string, value: string): void {
