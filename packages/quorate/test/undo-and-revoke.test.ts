@@ -71,6 +71,24 @@ test("dependents come back with their owner, also after an interruption, given t
   t.notRegex(JSON.stringify([owner, child]), /quorate-undo/);
 });
 
+test("objects of the same name in several namespaces are told apart", async (t) => {
+  const rbac = "/apis/rbac.authorization.k8s.io/v1";
+  const owner = await admin.call("POST", `${rbac}/clusterroles`, { metadata: { name: "tenant" } });
+  const ownerReferences = [
+    { apiVersion: owner.apiVersion, kind: owner.kind, name: "tenant", uid: owner.metadata.uid },
+  ];
+  const roles = ["default", "kube-public"].map((namespace) => `${rbac}/namespaces/${namespace}/roles`);
+  for (const path of roles) await admin.call("POST", path, { metadata: { name: "same", ownerReferences } });
+  await remove(`${rbac}/clusterroles/tenant`, `${roles[0]}/same`);
+  while ((await statusOf(`${roles[1]}/same`)) !== 404) await pause(20);
+  const output = await undo("clusterrole/tenant");
+  t.regex(
+    output,
+    /create clusterrole\/tenant\n +create role\/same in default\n +create role\/same in kube-public/,
+  );
+  t.regex(output, /^role\/same in kube-public created$/m);
+});
+
 test("--to-time reverts a change", async (t) => {
   await admin.call("POST", MAPS, { metadata: { name: "changed" }, data: { k: "1" } });
   const toTime = Date.now();

@@ -54,7 +54,7 @@ export async function applyPlan(api: UndoApi, plan: Plan, report: (line: string)
     work().catch((error: unknown) => {
       if (!hasCode(error, "API_REFUSED")) throw error;
       failed.add(step.past.metadata.uid);
-      report(`${nameOf(step)} FAILED: ${error.message}`);
+      report(`${nameOf(step, plan.namespace)} FAILED: ${error.message}`);
     });
   for (const step of plan.steps) {
     await attempt(step, async () => {
@@ -62,14 +62,15 @@ export async function applyPlan(api: UndoApi, plan: Plan, report: (line: string)
         throw new CodedError("API_REFUSED", "its owner could not be restored");
       }
       const known = step.notes.length;
+      const name = nameOf(step, plan.namespace);
       if (step.action === "create") {
         step.object.metadata.ownerReferences = ownersOf(step, plan);
-        if (await isReplaced(api, step, replaced)) return report(`${nameOf(step)} has been replaced`);
-        if (!(await create(api, step, plan))) report(`${nameOf(step)} was created by its controller`);
-        else report([`${nameOf(step)} created`, ...step.notes.slice(known)].join("; "));
+        if (await isReplaced(api, step, replaced)) return report(`${name} has been replaced`);
+        if (!(await create(api, step, plan))) report(`${name} was created by its controller`);
+        else report([`${name} created`, ...step.notes.slice(known)].join("; "));
       } else if (step.action === "revert") {
         required(await send(api, step, false));
-        report(`${nameOf(step)} reverted`);
+        report(`${name} reverted`);
       }
       written.push(step);
     });

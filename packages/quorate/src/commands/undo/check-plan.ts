@@ -14,7 +14,8 @@ const PROBLEMS_SHOWN_MAX = 5;
  * Rejects with FORBIDDEN. Writes are tried as dry runs, except those that need an object which the plan has
  * yet to create.
  */
-export async function checkPlan(api: UndoApi, { steps }: Plan): Promise<void> {
+export async function checkPlan(api: UndoApi, plan: Plan): Promise<void> {
+  const { steps } = plan;
   const problems = new Set<string>();
   const need = async (verb: string, of: { group: string; plural: string }, namespace = "", name = "") => {
     if (await api.may({ verb, group: of.group, resource: of.plural, namespace, name })) return;
@@ -35,17 +36,20 @@ export async function checkPlan(api: UndoApi, { steps }: Plan): Promise<void> {
   for (const step of problems.size > 0 ? [] : steps) {
     if (step.action === "mend") continue;
     const role = objectIn(step.object, "roleRef");
+    const { namespace } = step.object.metadata;
+    const roleKind = stringIn(role, "kind").toLowerCase();
     const needed = [
-      `namespace/${step.object.metadata.namespace}`,
-      `serviceaccount/${stringIn(step.object.spec, "serviceAccountName")}`,
+      `namespace/${namespace}`,
+      `serviceaccount/${stringIn(step.object.spec, "serviceAccountName")} in ${namespace}`,
       `priorityclass/${stringIn(step.object.spec, "priorityClassName")}`,
-      `${stringIn(role, "kind").toLowerCase()}/${stringIn(role, "name")}`,
+      `${roleKind}/${stringIn(role, "name")}${roleKind === "role" ? ` in ${namespace}` : ""}`,
     ];
+    const shown = nameOf(step, plan.namespace);
     if (!needed.some((name) => created.has(name))) {
       const { status, body } = await send(api, step, true);
-      if (status >= 400 && status !== 409) problems.add(`${nameOf(step)}: ${stringIn(body, "message")}`);
+      if (status >= 400 && status !== 409) problems.add(`${shown}: ${stringIn(body, "message")}`);
     } else if (step.resource.group === RBAC && !(await mayGrant(api, step, created.get(needed[3]!)))) {
-      problems.add(`${nameOf(step)} grants permissions that you don't have`);
+      problems.add(`${shown} grants permissions that you don't have`);
     }
   }
   if (problems.size === 0) return;

@@ -11,6 +11,8 @@ export interface FoundObjects {
   readonly items: readonly Item[];
   /** The target itself; of a Helm release, its Secrets. */
   readonly roots: readonly Item[];
+  /** The namespace that was searched; "" for all. */
+  readonly namespace: string;
   /** The resources that the caller may not list. */
   readonly hidden: readonly string[];
   /** CRDs of that moment that are gone and not among the items: their objects could not be searched. */
@@ -80,7 +82,7 @@ export async function findObjects(
   // A Set's iterator also visits what is added on the way.
   for (const { uid } of selected) for (const dependent of dependents.get(uid) ?? []) selected.add(dependent);
   const items = await readItems([...selected], past, revision);
-  return { roots: items.filter(isRoot), items: inWritingOrder(items), hidden, lostCrds };
+  return { roots: items.filter(isRoot), items: inWritingOrder(items), namespace, hidden, lostCrds };
 }
 
 /** Lists the resources of the selected dependents again. Rejects with NO_HISTORY if one is missing now. */

@@ -21,6 +21,8 @@ export interface Step extends Item {
 /** What an undo will do. */
 export interface Plan {
   readonly steps: Step[];
+  /** The namespace that the user named, which messages leave out; "" if there is none. */
+  readonly namespace: string;
   /** The number of objects that are left out, by resource and reason. */
   readonly skipped: Map<string, number>;
   /** What the user may expect of it, and will not get. */
@@ -32,10 +34,10 @@ export interface Plan {
 /** `reverts`: the objects that are also changed back if they exist. Rejects with FORBIDDEN or NOT_READY. */
 export async function makePlan(
   api: UndoApi,
-  { items, roots }: FoundObjects,
+  { items, roots, namespace }: FoundObjects,
   reverts: (item: Item, current: KubernetesObject) => boolean,
 ): Promise<Plan> {
-  const plan: Plan = { steps: [], skipped: new Map(), warnings: [], uids: new Map() };
+  const plan: Plan = { steps: [], namespace, skipped: new Map(), warnings: [], uids: new Map() };
   const planned = new Set(items.map(({ object }) => object.metadata.uid));
   const isRenewed = (uid: string) => planned.has(uid) && plan.uids.get(uid) !== uid;
   const reasons = new Map<string | undefined, string>();
@@ -46,7 +48,7 @@ export async function makePlan(
     if (isRoot && past.metadata.deletionTimestamp) {
       const fix =
         "for what was gone by then give an earlier --to-time, with --from if the history is too short";
-      plan.warnings.push(`${nameOf(item)} was already being deleted at that moment: ${fix}.`);
+      plan.warnings.push(`${nameOf(item, namespace)} was already being deleted at that moment: ${fix}.`);
     }
     // Compat: an ephemeral volume's claim without its Pod would block the next Pod of that name.
     const inherited = reasons.get(controllerOf(past)?.uid) === RENEWED ? RENEWED : undefined;
@@ -58,7 +60,7 @@ export async function makePlan(
       plan.uids.set(uid, undefined);
       continue;
     }
-    const current = await findCurrent(api, item);
+    const current = await findCurrent(api, item, namespace);
     const notes: string[] = [];
     if (current === undefined) {
       const step: Step = { action: "create", resource, past, notes, object: recreated(item, notes) };
@@ -87,7 +89,7 @@ export async function makePlan(
     const kept = current.metadata.uid === uid ? changesFrom({ spec: past.spec }, { spec: object.spec }) : [];
     if (kept.length > 0) {
       const paths = kept.map(({ path }) => path).join(", ");
-      plan.warnings.push(`${nameOf(item)} keeps its spec, which undo does not revert: ${paths}.`);
+      plan.warnings.push(`${nameOf(item, namespace)} keeps its spec, which undo does not revert: ${paths}.`);
     }
     const isUnfinished = current.metadata.managedFields?.some(({ manager }) => manager === MANAGER);
     const owners = current.metadata.ownerReferences ?? [];
@@ -105,7 +107,11 @@ export async function makePlan(
   return plan;
 }
 
-async function findCurrent(api: UndoApi, item: Item): Promise<KubernetesObject | undefined> {
+async function findCurrent(
+  api: UndoApi,
+  item: Item,
+  namespace: string,
+): Promise<KubernetesObject | undefined> {
   const current = await api.find(pathOf(item));
   if (current === "absent") return undefined;
   if (current === "forbidden") {
@@ -114,7 +120,7 @@ async function findCurrent(api: UndoApi, item: Item): Promise<KubernetesObject |
   }
   if (current.metadata.deletionTimestamp === undefined) return current;
   const fix = "a deletion can't be stopped, so run this again when it is gone";
-  throw new CodedError("NOT_READY", `${nameOf(item)} is still being deleted: ${fix}`);
+  throw new CodedError("NOT_READY", `${nameOf(item, namespace)} is still being deleted: ${fix}`);
 }
 
 async function planVolume(api: UndoApi, step: Step): Promise<void> {

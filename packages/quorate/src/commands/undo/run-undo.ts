@@ -100,10 +100,10 @@ async function undo(api: UndoApi, past: Past, target: Target, request: UndoReque
   }
 }
 
-function renderPlan({ steps, skipped }: Plan): string[] {
+function renderPlan({ steps, skipped, namespace }: Plan): string[] {
   const lines = steps.map((step) => {
     const notes = step.notes.length > 0 ? ` (${step.notes.join("; ")})` : "";
-    return `  ${step.action.padEnd(6)} ${nameOf(step)}${notes}`;
+    return `  ${step.action.padEnd(6)} ${nameOf(step, namespace)}${notes}`;
   });
   for (const [reason, count] of skipped) lines.push(`  skip   ${count} ${reason}`);
   if (steps.some(({ action }) => action === "create")) {

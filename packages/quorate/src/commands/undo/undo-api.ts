@@ -49,9 +49,10 @@ export function resourceName({ group, plural }: Pick<Resource, "group" | "plural
   return group ? `${plural}.${group}` : plural;
 }
 
-/** `deployment/web`. */
-export function nameOf({ resource, object }: Item): string {
-  return `${resource.kind.toLowerCase()}/${object.metadata.name}`;
+/** `deployment/web in shop`; without the namespace if that is the `implied` one. */
+export function nameOf({ resource, object }: Item, implied = ""): string {
+  const { name, namespace } = object.metadata;
+  return `${resource.kind.toLowerCase()}/${name}${!namespace || namespace === implied ? "" : ` in ${namespace}`}`;
 }
 
 /** Wraps a client, which it does not close. */
