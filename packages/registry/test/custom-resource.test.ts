@@ -1,7 +1,8 @@
 import { CompiledCrd } from "@quorate/crd";
 import { builtinSchema } from "@quorate/kinds";
 import type { SchemaRegistry } from "@quorate/schema";
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
+import { FaultyKv, settle } from "./support/faulty-kv.ts";
 import { configMap, context, openStores } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
 import { WatchReader } from "./support/watch-reader.ts";
@@ -64,6 +65,51 @@ test("writes while a new resource is being read are not lost", async (t) => {
     ["a", "b", "c"],
   );
   t.is((await refusal(t, store.get("ns", "d"))).code, 404);
+});
+
+/** A server that has never read its one widget, and whose cache misses the changes from now on. */
+async function openWithUnusedWidget(t: ExecutionContext) {
+  const schema = builtinSchema();
+  let faulty!: FaultyKv;
+  const opened = await openStores(t, { schema, through: (kv) => (faulty = FaultyKv.over(kv)) });
+  const put = (name: string) =>
+    opened.kv.put({
+      key: Buffer.from(`/registry/x.io/widgets/ns/${name}`),
+      value: Buffer.from(JSON.stringify(widget(name))),
+    });
+  await put("old");
+  await opened.stores.latest();
+  defineWidgets(schema);
+  const names = async (resourceVersion: string) => {
+    const { items } = await opened.stores.store("x.io", "widgets").list({ namespace: "", resourceVersion });
+    return items.map(({ name }) => name);
+  };
+  return { ...opened, faulty, put, names, release: faulty.holdBatches() };
+}
+
+test("without a quorum an unused custom resource is read like a built-in one", async (t) => {
+  const { faulty, names } = await openWithUnusedWidget(t);
+  faulty.barrierFailure = "NO_LEADER";
+  t.deepEqual(await names("0"), ["old"]);
+  t.is((await refusal(t, names(""))).code, 503);
+});
+
+test("a custom resource that is loaded behind the store gets the later changes", async (t) => {
+  const { put, names, release } = await openWithUnusedWidget(t);
+  await put("new");
+  t.deepEqual(await names("0"), ["old"]);
+  release();
+  t.deepEqual(await names(""), ["new", "old"]);
+});
+
+test("a custom resource loads although the feed's revision is compacted", async (t) => {
+  const { kv, clock, put, names, release } = await openWithUnusedWidget(t);
+  await kv.compact({ revision: (await put("new")).header.revision });
+  const listed = names("0");
+  await settle();
+  release();
+  clock.advance(100);
+  t.deepEqual(await listed, ["new", "old"]);
 });
 
 test("custom resources are served, whichever built-in ones are hidden", (t) => {

@@ -70,11 +70,15 @@ export class ChangeFeed {
     this.#caches.set(cache.prefix, cache);
     this.#lastFound = undefined;
     this.#inherit(cache);
+    // Reading at the feed's revision needs no quorum. It fails if that is compacted, and is unsafe without a
+    // watch, since a rebuild that does not know this cache may be about to skip changes.
+    let needsBarrier = this.#watch === undefined;
     while (!this.#closed && this.#caches.get(cache.prefix) === cache && !cache.isLoaded) {
       const changes: Change[] = [];
       this.#attaching.set(cache, changes);
       try {
-        const revision = await this.catchUp();
+        const revision = needsBarrier ? await this.catchUp() : this.#revision;
+        needsBarrier = true;
         const loaded = await this.#read([cache], revision);
         if (cache.isLoaded || this.#attaching.get(cache) !== changes) continue;
         cache.install(loaded.get(cache)!, revision);
