@@ -35,6 +35,10 @@ for (const key of KEYS) {
         [key, "3"],
       ].sort(),
     );
+    const other = (data: Json) =>
+      admin.request("PATCH", `${path}?fieldManager=n`, { ...object, data }, APPLY);
+    await other({ b: "1" });
+    t.deepEqual((await other({})).json.data, applied.json.data);
   });
 
   test(`${key} in a Secret's stringData is stored`, async (t) => {

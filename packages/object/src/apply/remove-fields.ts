@@ -1,6 +1,7 @@
 /** Removes fields from an object, with the set algebra that decides about a struct by its contents. */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject } from "../patch/json-equal.ts";
+import { setOwn } from "../set-own.ts";
 import { type FieldSet, holdsSelf, isBare, LEAF, type MutableFieldSet, SELF } from "./field-set.ts";
 import type { MergeType } from "./merge-type.ts";
 import { fieldElement, itemElement } from "./path-element.ts";
@@ -28,7 +29,7 @@ function removeFrom(value: JsonValue, fields: FieldSet, { map, list }: MergeType
       }
       const kept = node === undefined || type === undefined ? child : removeFrom(child, node, type);
       if (kept !== child) isSame = false;
-      out[name] = kept;
+      setOwn(out, name, kept);
     }
     if (isSame) return value;
     return isBare(out as FieldSet) ? null : out;
