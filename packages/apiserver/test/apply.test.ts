@@ -164,3 +164,37 @@ test("a manager that is renamed to another leaves one entry", async (t) => {
   t.deepEqual(owners(json), ["ann Apply"]);
   t.deepEqual(json.metadata.managedFields[0].fieldsV1, { "f:data": { "f:b": {} } });
 });
+
+test("an autoscaler is applied in one version while it has managers in the other", async (t) => {
+  const { admin } = t.context;
+  const path = (version: string) =>
+    `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers/both`;
+  const applyAs = (version: string, manager: string, rest: Json) => {
+    const head = { apiVersion: `autoscaling/${version}`, kind: "HorizontalPodAutoscaler" };
+    return apply(
+      admin,
+      path(version),
+      { ...head, metadata: { name: "both" }, ...rest },
+      `fieldManager=${manager}`,
+    );
+  };
+  const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" }, maxReplicas: 5 };
+  const memory = (averageValue: string) => [
+    { type: "Resource", resource: { name: "memory", target: { type: "AverageValue", averageValue } } },
+  ];
+  await applyAs("v1", "ann", { spec: { ...spec, minReplicas: 2 } });
+  const moved = await applyAs("v2", "ann", { spec: { ...spec, metrics: memory("1Gi") } });
+  t.deepEqual(moved.json.spec, { ...spec, minReplicas: 1, metrics: memory("1Gi") }, moved.text);
+  await admin.patch(`${path("v1")}?fieldManager=bob`, "merge", { spec: { maxReplicas: 6 } });
+  // What a template leaves of an empty block.
+  const blank = await applyAs("v2", "cy", {
+    spec: { minReplicas: 1, behavior: { scaleUp: null } },
+    status: null,
+  });
+  t.is(blank.status, 200, blank.text);
+  const left = await applyAs("v2", "cy", {});
+  t.like(left.json.spec, { maxReplicas: 6, behavior: undefined }, left.text);
+  const bad = await applyAs("v2", "cy", { spec: { metrics: memory("much") } });
+  t.is(bad.status, 400, bad.text);
+  t.regex(bad.json.message, /quantities must match/);
+});

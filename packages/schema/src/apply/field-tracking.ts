@@ -31,6 +31,7 @@ import {
   UNOWNED,
   withLastApplied,
 } from "@quorate/object";
+import { DecodeError } from "../decode/decode-error.ts";
 import type { ResourceTable } from "../kind.ts";
 import { apiVersionOf, parseApiVersion, type SchemaRegistry } from "../schema-registry.ts";
 import type { Kind } from "../served-kind.ts";
@@ -154,8 +155,9 @@ export class FieldTracking {
 
   /**
    * The live object with the configuration applied, and its managed fields; `live` itself where nothing has
-   * changed. The result may share parts with both; it is neither checked nor has it defaults. Throws a 409
-   * that names the conflicting managers, a 400 where the configuration does not fit its kind.
+   * changed. The result is neither checked nor has it defaults; that of a built-in kind may share parts with
+   * both. Throws a 409 that names the conflicting managers, a 400 where the configuration does not fit its
+   * kind.
    */
   apply(
     live: KubernetesObject | undefined,
@@ -190,7 +192,8 @@ export class FieldTracking {
       yield;
       return yield* this.#applied(application, manager === KUBECTL);
     } catch (error) {
-      if (error instanceof ItemError) throw badRequest(`failed to merge config: ${error.message}`);
+      if (error instanceof ItemError || error instanceof DecodeError)
+        throw badRequest(`failed to merge config: ${error.message}`);
       throw error;
     }
   }
@@ -298,8 +301,11 @@ class KindVersion implements TrackedVersion {
   convert(object: JsonObject): JsonObject {
     if (object.apiVersion === this.apiVersion) return object;
     const from = this.#find(String(object.apiVersion));
-    const given = object as unknown as KubernetesObject;
-    const stored = from === undefined ? given : this.#schema.kindOf(from).toStorage(given);
+    const kind = from && this.#schema.kindOf(from);
+    // Built-in kinds convert decoded objects, but one that is merged or pruned may lack even its spec.
+    const decoded = kind !== undefined && kind.versions === undefined ? kind.check(object).object : object;
+    const given = decoded as unknown as KubernetesObject;
+    const stored = kind?.toStorage(given) ?? given;
     return this.kind.fromStorage(stored) as unknown as JsonObject;
   }
 
