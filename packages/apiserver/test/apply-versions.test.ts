@@ -12,9 +12,15 @@ const path = (version: string, by: string) => `/apis/example.com/${version}/dial
 const owners = ({ json }: Json) => json.metadata.managedFields.map(({ manager }: Json) => manager).sort();
 
 async function start(t: ExecutionContext) {
-  const hook = { isDown: false };
+  /** `meanwhile` runs once, while a write waits for the webhook. */
+  const hook: { isDown: boolean; meanwhile?: () => Promise<unknown> } = { isDown: false };
   const convert: ConvertObjects = async ({ objects, apiVersion }) => {
     if (hook.isDown) throw unclassified("the webhook is down");
+    const { meanwhile } = hook;
+    if (apiVersion.endsWith("v2")) {
+      delete hook.meanwhile;
+      await meanwhile?.();
+    }
     const renamed = (object: Json) => JSON.stringify(object).replace(/"v\d":/, `"${apiVersion.slice(-2)}":`);
     return objects.map((object) => ({ ...JSON.parse(renamed(object)), apiVersion }));
   };
@@ -23,7 +29,9 @@ async function start(t: ExecutionContext) {
   const admin = new ApiClient(started.server.url, started.ca, started.admin);
   t.teardown(() => admin.close());
   const versions = ["v1", "v2"].map((name) => {
-    const spec = { type: "object", properties: { [name]: { type: "string" }, note: { type: "string" } } };
+    const text = { type: "string" };
+    const scale = { type: "object", properties: { unit: text, step: { type: "integer", default: 1 } } };
+    const spec = { type: "object", properties: { [name]: text, note: text, scale } };
     const schema = { openAPIV3Schema: { type: "object", properties: { spec } } };
     return { name, served: true, storage: name === "v2", schema };
   });
@@ -62,4 +70,12 @@ test("what a manager no longer says goes, though its former version is not serve
   t.deepEqual(owners(await apply("v2", "bob", { note: "1" })), ["ann", "bob"]);
   const { json } = await apply("v2", "ann", { note: "1" });
   t.deepEqual([json.spec, json.metadata.labels], [{ note: "1" }, undefined]);
+});
+
+test("an apply that is retried after a concurrent write owns no defaults, and resets no value", async (t) => {
+  const { admin, apply, hook } = await start(t);
+  hook.meanwhile = () => admin.patch(path("v2", "bob"), "merge", { spec: { scale: { step: 5 } } });
+  const { json } = await apply("v1", "ann", { v1: "hers", scale: { unit: "m" } });
+  t.deepEqual(json.spec?.scale, { step: 5, unit: "m" }, json.message);
+  t.deepEqual(json.metadata.managedFields[0].fieldsV1["f:spec"]["f:scale"], { "f:unit": {} });
 });

@@ -6,6 +6,7 @@ import {
   type Application,
   applyConfiguration,
   badRequest,
+  cloneObject,
   configurationError,
   conflictError,
   containsField,
@@ -218,7 +219,8 @@ export class FieldTracking {
     const metadata = { ...(object.metadata as JsonObject) };
     const next = { ...object, metadata } as unknown as KubernetesObject;
     setManagedFields(next, done.ownership);
-    return next;
+    // Safety: a custom resource is pruned and defaulted in place, and a retry reads the configuration again.
+    return version.type.mayChange ? cloneObject(next) : next;
   }
 
   /** Deviation: kube-apiserver returns a 500 without a reason; this is a client error, so we return 400. */
