@@ -29,6 +29,7 @@ import { KeepAlive, type KeepAliveOptions, type WatchedConnection } from "./keep
 import { Outbox } from "./outbox.ts";
 import { PingAcks } from "./ping-acks.ts";
 import { ReceiveWindow } from "./receive-window.ts";
+import { endAfterReading } from "./request/lingering-close.ts";
 import { Sender } from "./sender.ts";
 import { UnfinishedRequests } from "./unfinished-requests.ts";
 
@@ -43,7 +44,7 @@ export interface H2ConnectionOptions extends KeepAliveOptions {
   readonly connectionWindowBytes: number;
   /** Bound: names and values of a request's headers, plus 32 bytes each; above it the response is 431. */
   readonly headerBytesMax: number;
-  /** Bound: response bytes queued for the client on all streams; above it new streams are rejected. */
+  /** Bound: response bytes that the client leaves unread, in all; above it new streams are rejected. */
   readonly queuedBytesMax: number;
   /** Bound: streams that the client resets; beyond it the connection is read more slowly. */
   readonly resets: FloodLimit;
@@ -300,7 +301,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
     if (this.#lastStream === 0) clientConnections.established(this.socket, this.#isIdle);
     this.#lastStream = id;
     const { concurrentStreamsMax, queuedBytesMax } = this.#options;
-    const isFull = this.#streams.size >= concurrentStreamsMax || this.#sender.queuedBytes > queuedBytesMax;
+    const isFull = this.#streams.size >= concurrentStreamsMax || this.#sender.isBackedUp(queuedBytesMax);
     if (isFull || this.#isGoingAway || isBad) {
       this.#writeReset(id, isBad ? H2_ERROR.PROTOCOL_ERROR : H2_ERROR.REFUSED_STREAM);
       if (!isLast) this.#unfinished.addReset(id);
@@ -423,7 +424,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   /** Compat: as Go, which leaves a client a moment to read the GOAWAY and to end the connection itself. */
   #endIfIdle(): void {
     if (!this.#isGoingAway || this.#streams.size > 0 || this.#unfinished.hasResponded) return;
-    if (!this.#isClosed && !this.#isBroken) this.#endSoon(() => this.socket.destroySoon());
+    if (!this.#isClosed && !this.#isBroken) this.#endSoon(() => endAfterReading(this.socket));
   }
 
   #endSoon(end: () => void): void {

@@ -12,6 +12,8 @@ export class SendQueue {
   #length = 0;
   /** The owner got backpressure and has not been resumed yet. */
   isBlocked = false;
+  /** When bytes last left, or began to wait; the sender sets it. */
+  movedAtMs = 0;
 
   /** Bytes that wait. */
   get length(): number {

@@ -2,6 +2,7 @@
  * Sends the data of a connection's streams as far as the client's windows and the socket allow (RFC 9113,
  * section 5.2). What may not leave yet waits in its stream, and streams that wait take turns.
  */
+import type { Clock } from "@quorate/base";
 import {
   ConnectionError,
   DEFAULT_FRAME_BYTES_MAX,
@@ -16,6 +17,10 @@ import { SendQueue } from "./send-queue.ts";
 
 /** Large frames hold the others up. */
 const FRAME_BYTES_MAX = 64 * 1024;
+/** A stream of which nothing has left for this long is not being read. */
+const UNREAD_MS = 5_000;
+/** Bound: the queued bytes of a client that reads, as a multiple of those that it may leave unread. */
+const READING_FACTOR = 8;
 const TABLE_SIZE_UPDATE = Buffer.from([0x20]);
 const NOTHING = Buffer.alloc(0);
 
@@ -37,6 +42,7 @@ interface SendingStream {
 export class Sender<Stream extends SendingStream> {
   readonly #out: Outbox;
   readonly #finished: (stream: Stream) => void;
+  readonly #clock: Pick<Clock, "now">;
   readonly #waiting = new Set<Stream>();
   #window = DEFAULT_WINDOW;
   #streamWindow = DEFAULT_WINDOW;
@@ -45,8 +51,9 @@ export class Sender<Stream extends SendingStream> {
   #needsTableUpdate = false;
 
   /** `finished` is called for each stream whose response was sent completely. */
-  constructor(out: Outbox, finished: (stream: Stream) => void) {
+  constructor(out: Outbox, finished: (stream: Stream) => void, clock: Pick<Clock, "now"> = performance) {
     this.#out = out;
+    this.#clock = clock;
     this.#finished = finished;
   }
 
@@ -58,6 +65,19 @@ export class Sender<Stream extends SendingStream> {
   /** Bytes that wait, of all streams. */
   get queuedBytes(): number {
     return this.#queuedBytes;
+  }
+
+  /**
+   * Whether too much waits for more responses to be made. Compat: an etcd client has ranges of hundreds of
+   * megabytes on their way beside its writes, and fails a write whose stream is refused twice.
+   */
+  isBackedUp(unreadBytesMax: number): boolean {
+    if (this.#queuedBytes <= unreadBytesMax) return false;
+    if (this.#queuedBytes > READING_FACTOR * unreadBytesMax) return true;
+    const sinceMs = this.#clock.now() - UNREAD_MS;
+    let unreadBytes = 0;
+    for (const { queue } of this.#waiting) if (queue!.movedAtMs <= sinceMs) unreadBytes += queue!.length;
+    return unreadBytes > unreadBytesMax;
   }
 
   /** Copies the block. */
@@ -162,6 +182,7 @@ export class Sender<Stream extends SendingStream> {
 
   #queue(stream: Stream, bytes: Buffer, release: (() => void) | undefined): SendQueue {
     stream.queue ??= new SendQueue();
+    if (stream.queue.length === 0) stream.queue.movedAtMs = this.#clock.now();
     stream.queue.push(bytes, release);
     this.#queuedBytes += bytes.length;
     return stream.queue;
@@ -176,6 +197,7 @@ export class Sender<Stream extends SendingStream> {
     const isLast = part.length === queue.length && stream.ending === NO_TRAILERS;
     this.#write(stream, part, isLast ? FLAG.END_STREAM : 0);
     this.#queuedBytes -= part.length;
+    queue.movedAtMs = this.#clock.now();
     queue.taken(part.length);
     if (isLast) this.#finished(stream);
     return true;

@@ -265,6 +265,21 @@ test("more streams than agreed are rejected", async (t) => {
   t.is(code.readUInt32BE(0), constants.NGHTTP2_REFUSED_STREAM);
 });
 
+test("large responses on their way cost no new stream, up to a multiple of the limit", async (t) => {
+  const port = await serve(
+    t,
+    (stream) => {
+      stream.listener = ignoring;
+      stream.respond(head(200));
+      stream.end({ bytes: Buffer.alloc(500_000) });
+    },
+    { queuedBytesMax: 100_000 },
+  );
+  const { write, until } = rawClient(t, port);
+  write(...[1, 3, 5].map((id) => frame(1, 5, id, GET)));
+  t.is((await until(([type]) => type === 3))?.[2], 5);
+});
+
 test("requests that are cancelled at once slow their connection down and don't end it", async (t) => {
   const port = await serve(
     t,
@@ -332,6 +347,25 @@ test("a connection that is told to go ends the requests it has and takes no othe
   const [text] = (await once(request, "data")) as [string];
   t.is(text, "still");
   await once(session, "close");
+});
+
+test("after a GOAWAY and the last response the client is still read, so no reset loses it", async (t) => {
+  const asked = Promise.withResolvers<Socket>();
+  const port = await serve(t, (stream) => {
+    stream.listener = ignoring;
+    stream.connection.goAway();
+    stream.respond(head(200), true);
+    asked.resolve(stream.connection.socket);
+  });
+  const client = connectTcp({ port, host: "127.0.0.1", allowHalfOpen: true }).resume();
+  t.teardown(() => client.destroy());
+  client.write(Buffer.concat([PREFACE, frame(4, 0, 0, Buffer.alloc(0)), frame(1, 5, 1, GET)]));
+  const server = await asked.promise;
+  const closed = once(server, "close");
+  await once(client, "end");
+  client.end(frame(8, 0, 0, Buffer.of(0, 0, 1, 0)));
+  await closed;
+  t.is(server.bytesRead, client.bytesWritten);
 });
 
 test("after an error that ends the connection no request is carried out any more", async (t) => {

@@ -1,4 +1,5 @@
 import { Socket } from "node:net";
+import { ManualClock } from "@quorate/base";
 import test from "ava";
 import { DEFAULT_FRAME_BYTES_MAX, DEFAULT_WINDOW, WINDOW_MAX } from "../src/frame.ts";
 import { H2Stream } from "../src/h2-stream.ts";
@@ -11,15 +12,17 @@ const nothing = (): void => {};
 function withoutWindow() {
   const socket = new Socket().destroy();
   const finished: number[] = [];
-  const sender = new Sender<H2Stream>(new Outbox(socket, nothing), (stream) => {
+  const clock = new ManualClock();
+  const finish = (stream: H2Stream): void => {
     stream.isLocalClosed = true;
     finished.push(stream.id);
-  });
+  };
+  const sender = new Sender(new Outbox(socket, nothing), finish, clock);
   sender.resizeStreams(WINDOW_MAX, []);
   const owner = { socket, reset: nothing, consumed: nothing, goAway: nothing, destroy: nothing };
   const open = (id: number) => new H2Stream(owner, id, sender);
   open(1).send(Buffer.alloc(DEFAULT_WINDOW));
-  return { sender, open, finished };
+  return { sender, open, finished, clock };
 }
 
 test("a writer that was told to wait is woken, whatever else is sent on its stream meanwhile", (t) => {
@@ -41,4 +44,16 @@ test("streams take turns also where the window has room for one frame at a time"
   open(7).end({ bytes: Buffer.alloc(100) });
   for (let turn = 0; turn < 3; turn++) sender.widen(DEFAULT_FRAME_BYTES_MAX);
   t.deepEqual(finished, [7]);
+});
+
+test("queued bytes count against the limit while the client does not read their stream", (t) => {
+  const { sender, open, clock } = withoutWindow();
+  open(3).end({ bytes: Buffer.alloc(200_000) });
+  t.false(sender.isBackedUp(100_000));
+  clock.advance(10_000);
+  t.true(sender.isBackedUp(100_000));
+  open(5).end({ bytes: Buffer.alloc(200_000) });
+  t.true(sender.isBackedUp(100_000), "a new response does not hide the old one");
+  sender.widen(1_000);
+  t.false(sender.isBackedUp(100_000));
 });

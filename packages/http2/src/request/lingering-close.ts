@@ -1,7 +1,7 @@
 /**
- * Lingering close of an HTTP/1.1 connection whose client is still sending. Closing with unread bytes resets
- * the connection, and the client loses the error response. So input is discarded until the client has
- * finished.
+ * Lingering close of a connection whose client is still sending. Bytes that are unread at the close, or come
+ * after it, reset the connection, and the client loses the last response. So input is discarded until the
+ * client has finished.
  *
  * Bound: DISCARD_BYTES_MAX, and only while data keeps arriving.
  */
@@ -29,6 +29,14 @@ function endGently(socket: Socket): void {
   socket.end();
   socket.resume();
   throwAway(socket, () => false);
+}
+
+/**
+ * Ends an HTTP/2 connection after what was written to it. A client on a slow link sends window updates for as
+ * long as it reads what the kernel still holds.
+ */
+export function endAfterReading(socket: Socket): void {
+  socket.end(() => throwAway(socket, () => false));
 }
 
 /** Ends the connection if the client stops sending, or sends too much, before `isOver` returns true. */
