@@ -128,8 +128,8 @@ export class RequestList {
 }
 
 /** A request's expected work in seat-milliseconds, from its client's history so far. */
-export function workOf({ initialSeats, finalSeats, extraMs, client }: SeatRequest): number {
-  return initialSeats * client.guessMs(initialSeats) + finalSeats * extraMs;
+export function workOf(request: SeatRequest, guessMs = request.client.guessMs(request.initialSeats)): number {
+  return request.initialSeats * guessMs + request.finalSeats * request.extraMs;
 }
 
 /** Only its priority level modifies its fields. */

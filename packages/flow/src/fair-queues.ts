@@ -303,7 +303,7 @@ export class FairQueues {
     let bestTurn = 0;
     for (const queue of this.#lines) {
       const head = queue.waiting.first!;
-      const end = queue.nextR + workOf(head);
+      const end = queue.nextR + workOf(head, head.client.recentGuessMs(head.initialSeats, this.#at));
       if (end > bestEnd || !matchesSubject(head)) continue;
       const turn = (queue.index - this.#lastServed - 1 + count) % count;
       if (end === bestEnd && turn > bestTurn) continue;
@@ -355,6 +355,7 @@ export class FairQueues {
     request.state = "running";
     request.startedAt = nowMs;
     request.guessedMs = client.guessMs(request.initialSeats);
+    client.dispatched(request.initialSeats, nowMs);
     this.running.push(request);
     this.seatsInUse += seats;
     this.bytesInUse += request.bytes;

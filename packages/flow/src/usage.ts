@@ -54,6 +54,8 @@ export class SchemaUsage extends Occupancy {
 const GUESSED_MS = 3;
 /** The weight of a new sample in the moving average. */
 const NEWS = 1 / 8;
+/** Bound: how long after a client's last dispatch its average keeps its requests behind others. */
+const RECENT_MS = 5_000;
 
 /** A user's requests at one level. */
 export class ClientUsage extends Occupancy {
@@ -61,6 +63,9 @@ export class ClientUsage extends Occupancy {
   /** How long its requests run, those of one seat and wider ones apart. */
   #oneSeatMs = GUESSED_MS;
   #wideMs = GUESSED_MS;
+  /** When the last of each was dispatched. */
+  #oneSeatAt = 0;
+  #wideAt = 0;
   /** Seats times milliseconds of this period, and of the one before. */
   work = 0;
   workBefore = 0;
@@ -79,6 +84,21 @@ export class ClientUsage extends Occupancy {
 
   guessMs(seats: number): number {
     return seats > 1 ? this.#wideMs : this.#oneSeatMs;
+  }
+
+  /**
+   * The guess that orders waiting requests. Only running corrects a long one, so it expires: a client whose
+   * last request took a minute would otherwise time out for as long as its level is busy.
+   */
+  recentGuessMs(seats: number, nowMs: number): number {
+    const dispatchedAt = seats > 1 ? this.#wideAt : this.#oneSeatAt;
+    return nowMs - dispatchedAt > RECENT_MS ? GUESSED_MS : this.guessMs(seats);
+  }
+
+  /** Records the dispatch of one of its requests. */
+  dispatched(seats: number, nowMs: number): void {
+    if (seats > 1) this.#wideAt = nowMs;
+    else this.#oneSeatAt = nowMs;
   }
 
   /** Records the duration of one of its requests. */

@@ -69,6 +69,21 @@ test("flows that are dealt several queues share alike, too", (t) => {
   for (const { seatMs } of flows) t.true(Math.abs(seatMs / (SECONDS * 1000) - 5) < 0.25);
 });
 
+test("a client whose last request took long is not locked out of a busy level", (t) => {
+  const load = new Load(
+    { seats: 9 },
+    { schemas: [schema("shared")], levels: [level("shared", { shares: 4 })] },
+  );
+  const [name, ...others] = apart(13, 64, 1);
+  const durations = [60_000];
+  const once = load.add({ user: userOf(name!), open: 1, ranMs: () => durations.shift() ?? 100 });
+  load.clock.advance(59_999);
+  for (const other of others) load.add({ user: userOf(other), open: 2, ranMs: () => 100 });
+  load.clock.advance(SECONDS * 1000);
+  t.is(once.refused, 0);
+  t.true(once.longestWaitMs < 6_000, String(once.longestWaitMs));
+});
+
 test("a flood of large lists costs neither leases nor small requests more than a moment", (t) => {
   const random = seededRandom(8);
   const queuing = { queues: 128, handSize: 6, queueLengthMax: 50 };
