@@ -218,7 +218,9 @@ export class FlowControl {
 
   /** The client of a waiting request has disconnected. */
   withdraw({ level }: FlowClass, request: SeatRequest): void {
-    if (request.state === "waiting") level.queues.withdraw(request, "cancelled", this.#clock.now());
+    if (request.state !== "waiting") return;
+    level.queues.withdraw(request, "cancelled", this.#clock.now());
+    this.#removeIfQuiesced(level);
   }
 
   /** Releases the seats of a finished request or an initialized watch. Idempotent. */
@@ -240,7 +242,12 @@ export class FlowControl {
       });
     }
     if (isLarge) this.#dispatchAll(now);
-    if (level.isLeaving && level.queues.isIdle) this.configure(this.#configuration);
+    this.#removeIfQuiesced(level);
+  }
+
+  /** The shares of a deleted level go to the others once its last request has left. */
+  #removeIfQuiesced({ isLeaving, queues }: Level): void {
+    if (isLeaving && queues.isIdle) this.configure(this.#configuration);
   }
 
   /**
@@ -298,7 +305,8 @@ export class FlowControl {
     this.#sweep = undefined;
     const now = this.#clock.now();
     let isAnyWaiting = false;
-    for (const { queues } of this.#levels.values()) {
+    for (const level of this.#levels.values()) {
+      const { queues } = level;
       if (queues.waiting === 0) continue;
       const late = [...queues.lines].flatMap(({ waiting }) =>
         [...waiting].filter(({ waitUntil }) => now >= waitUntil),
@@ -308,6 +316,7 @@ export class FlowControl {
         if (request.state === "waiting") queues.withdraw(request, "time-out", now);
       }
       isAnyWaiting ||= queues.waiting > 0;
+      this.#removeIfQuiesced(level);
     }
     if (isAnyWaiting) this.#sweep ??= this.#clock.setTimer(SWEEP_MS, this.#onSweep);
   };

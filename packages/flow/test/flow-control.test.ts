@@ -146,6 +146,20 @@ test("a client that goes leaves its place to others", (t) => {
   t.is(states(requests), "ended refused running");
 });
 
+test("a deleted level is removed also if its last request leaves without having run", (t) => {
+  for (const how of ["cancelled", "time-out"]) {
+    const { control, clock } = loadOf(0);
+    const flow = control.classify(userOf("jane"), LIST_PODS);
+    const request = control.enter(flow, arrival("jane"));
+    control.configure({ schemas: [], levels: [] });
+    t.true(control.levels.has("shared"));
+    if (how === "cancelled") control.withdraw(flow, request);
+    else clock.advance(1_100);
+    t.is(request.reason as string, how);
+    t.false(control.levels.has("shared"), how);
+  }
+});
+
 test("levels lend what they don't need, and get it back", (t) => {
   const idle = level("idle", { shares: 50, lendablePercent: 80, borrowingPercentMax: undefined });
   const busy = level("busy", { shares: 50, lendablePercent: 80, borrowingPercentMax: undefined });
