@@ -44,8 +44,10 @@ export interface H2ConnectionOptions extends KeepAliveOptions {
   readonly connectionWindowBytes: number;
   /** Bound: names and values of a request's headers, plus 32 bytes each; above it the response is 431. */
   readonly headerBytesMax: number;
-  /** Bound: response bytes that the client leaves unread, in all; above it new streams are rejected. */
+  /** Bound: response bytes queued for the client on all streams; above it new streams are rejected. */
   readonly queuedBytesMax: number;
+  /** Bound: a lower limit for the bytes on streams that the client has stopped reading. */
+  readonly unreadBytesMax?: number;
   /** Bound: streams that the client resets; beyond it the connection is read more slowly. */
   readonly resets: FloodLimit;
 }
@@ -300,8 +302,9 @@ export class H2Connection implements FrameSink, WatchedConnection {
   #begin(id: number, fields: readonly HeaderField[], isLast: boolean, isBad: boolean): void {
     if (this.#lastStream === 0) clientConnections.established(this.socket, this.#isIdle);
     this.#lastStream = id;
-    const { concurrentStreamsMax, queuedBytesMax } = this.#options;
-    const isFull = this.#streams.size >= concurrentStreamsMax || this.#sender.isBackedUp(queuedBytesMax);
+    const { concurrentStreamsMax, queuedBytesMax, unreadBytesMax } = this.#options;
+    const isFull =
+      this.#streams.size >= concurrentStreamsMax || this.#sender.isBackedUp(queuedBytesMax, unreadBytesMax);
     if (isFull || this.#isGoingAway || isBad) {
       this.#writeReset(id, isBad ? H2_ERROR.PROTOCOL_ERROR : H2_ERROR.REFUSED_STREAM);
       if (!isLast) this.#unfinished.addReset(id);

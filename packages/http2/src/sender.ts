@@ -19,8 +19,6 @@ import { SendQueue } from "./send-queue.ts";
 const FRAME_BYTES_MAX = 64 * 1024;
 /** A stream of which nothing has left for this long is not being read. */
 const UNREAD_MS = 5_000;
-/** Bound: the queued bytes of a client that reads, as a multiple of those that it may leave unread. */
-const READING_FACTOR = 8;
 const TABLE_SIZE_UPDATE = Buffer.from([0x20]);
 const NOTHING = Buffer.alloc(0);
 
@@ -67,13 +65,10 @@ export class Sender<Stream extends SendingStream> {
     return this.#queuedBytes;
   }
 
-  /**
-   * Whether too much waits for more responses to be made. Compat: an etcd client has ranges of hundreds of
-   * megabytes on their way beside its writes, and fails a write whose stream is refused twice.
-   */
-  isBackedUp(unreadBytesMax: number): boolean {
+  /** Whether too much waits for more responses to be made: in all, or on streams that are not being read. */
+  isBackedUp(queuedBytesMax: number, unreadBytesMax = queuedBytesMax): boolean {
+    if (this.#queuedBytes > queuedBytesMax) return true;
     if (this.#queuedBytes <= unreadBytesMax) return false;
-    if (this.#queuedBytes > READING_FACTOR * unreadBytesMax) return true;
     const sinceMs = this.#clock.now() - UNREAD_MS;
     let unreadBytes = 0;
     for (const { queue } of this.#waiting) if (queue!.movedAtMs <= sinceMs) unreadBytes += queue!.length;

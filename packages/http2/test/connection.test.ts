@@ -265,7 +265,7 @@ test("more streams than agreed are rejected", async (t) => {
   t.is(code.readUInt32BE(0), constants.NGHTTP2_REFUSED_STREAM);
 });
 
-test("large responses on their way cost no new stream, up to a multiple of the limit", async (t) => {
+test("large responses on their way cost no new stream, up to the limit for a client that reads", async (t) => {
   const port = await serve(
     t,
     (stream) => {
@@ -273,7 +273,7 @@ test("large responses on their way cost no new stream, up to a multiple of the l
       stream.respond(head(200));
       stream.end({ bytes: Buffer.alloc(500_000) });
     },
-    { queuedBytesMax: 100_000 },
+    { queuedBytesMax: 800_000, unreadBytesMax: 100_000 },
   );
   const { write, until } = rawClient(t, port);
   write(...[1, 3, 5].map((id) => frame(1, 5, id, GET)));

@@ -49,11 +49,11 @@ test("streams take turns also where the window has room for one frame at a time"
 test("queued bytes count against the limit while the client does not read their stream", (t) => {
   const { sender, open, clock } = withoutWindow();
   open(3).end({ bytes: Buffer.alloc(200_000) });
-  t.false(sender.isBackedUp(100_000));
+  t.false(sender.isBackedUp(800_000, 100_000));
   clock.advance(10_000);
-  t.true(sender.isBackedUp(100_000));
+  t.true(sender.isBackedUp(800_000, 100_000));
   open(5).end({ bytes: Buffer.alloc(200_000) });
-  t.true(sender.isBackedUp(100_000), "a new response does not hide the old one");
+  t.true(sender.isBackedUp(800_000, 100_000), "a new response does not hide the old one");
   sender.widen(1_000);
-  t.false(sender.isBackedUp(100_000));
+  t.false(sender.isBackedUp(800_000, 100_000));
 });

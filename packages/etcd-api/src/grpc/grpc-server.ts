@@ -60,8 +60,13 @@ const CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
 const HEADER_BYTES_MAX = 1024 * 1024;
 /** The longest delay that timers accept. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
-/** Bound: response bytes queued for a client. */
-const QUEUED_BYTES_MAX = 256 * 1024 * 1024;
+/**
+ * Bound: response bytes queued for a client. Compat: it may have ranges of hundreds of megabytes on their way
+ * beside its writes, and fails a write whose stream is refused twice.
+ */
+const QUEUED_BYTES_MAX = 2048 * 1024 * 1024;
+/** Bound: those of them on streams that it has stopped reading. */
+const UNREAD_BYTES_MAX = 256 * 1024 * 1024;
 /** The rate limit of stream resets: cancelled calls count as a flood only in large numbers. */
 const RESETS = { burst: 20_000, rate: 2_000 };
 
@@ -110,6 +115,7 @@ export class GrpcServer {
       connectionWindowBytes: CONNECTION_WINDOW_BYTES,
       headerBytesMax: HEADER_BYTES_MAX,
       queuedBytesMax: QUEUED_BYTES_MAX,
+      unreadBytesMax: UNREAD_BYTES_MAX,
       resets: RESETS,
       idleTimeoutMs: 0,
       keepAliveIntervalMs: this.#options.keepAliveIntervalMs,
