@@ -1,3 +1,4 @@
+import { EventEmitter } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ResponseSink } from "@quorate/http2";
 import type { ObjectWatch, WatchEvent } from "@quorate/registry";
@@ -46,4 +47,26 @@ test.serial("initial and past events give way to other requests, and all arrive 
     sent,
     Array.from({ length: EVENTS }, (_, at) => at),
   );
+});
+
+test.serial("a client that stalls has a megabyte of large events waiting, and then gets the rest", (t) => {
+  const types = [...Array(9).fill("ADDED"), "ERROR"];
+  const waiting = types.map((type, revision) => ({ type, revision }) as WatchEvent);
+  const ignore = () => {};
+  const next = (into: WatchEvent[], max: number) => into.push(...waiting.splice(0, max));
+  const watch = { next, onReady: ignore, close: ignore } as unknown as ObjectWatch;
+  const frame = Buffer.alloc(300_000);
+  const sent: (number | string)[] = [];
+  const encode: FrameEncoder = ({ revision }, parts) => {
+    sent.push(revision);
+    parts.push(frame);
+  };
+  const sink = Object.assign(new EventEmitter(), { write: () => false, end: () => sent.push("end") });
+  const observer = { sent: ignore, caughtUp: ignore, closed: ignore, failed: ignore };
+  new WatchWriter(watch, sink as unknown as ResponseSink, encode, observer).start();
+  t.is(sent.join(), "0,1,2,3");
+  sink.emit("drain");
+  t.is(sent.length, 8);
+  sink.emit("drain");
+  t.is(sent.join(), "0,1,2,3,4,5,6,7,8,9,end");
 });

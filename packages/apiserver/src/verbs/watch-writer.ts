@@ -1,6 +1,6 @@
 /**
- * One open watch: pulls events from its cursor as fast as its client reads, and no faster. Nothing is queued
- * for a slow client: it stalls where it is, and costs the others nothing.
+ * One open watch: pulls events from its cursor as fast as its client reads, and no faster. Only one batch
+ * waits for a slow client: it stalls where it is, and costs the others nothing.
  */
 
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
@@ -12,6 +12,8 @@ import type { TrackedWatch } from "./watch-tracker.ts";
 
 /** Bound: events that are taken from the cursor at a time. */
 const BATCH_EVENTS_MAX = 64;
+/** Bound: a write ends with the event that passes this size, since a connection may queue only so much. */
+const BATCH_BYTES_MAX = 1 << 20;
 /** Frames up to this size are sent together as one write. */
 const JOINED_BYTES_MAX = 128 * 1024;
 
@@ -40,6 +42,8 @@ export class WatchWriter implements TrackedWatch {
   #isOver = false;
   #isCaughtUp = false;
   #isPaused = false;
+  /** Events that were taken from the cursor, and did not fit in the last write. */
+  #unsent: WatchEvent[] | undefined;
   #initialEventsSent: (() => void) | undefined;
 
   constructor(watch: ObjectWatch, sink: ResponseSink, encode: FrameEncoder, observer: WatchObserver) {
@@ -82,20 +86,20 @@ export class WatchWriter implements TrackedWatch {
   #sendReady(): void {
     // A stalled client: the drain of its sink comes back here.
     if (this.#isOver || this.#isPaused || this.#sink.writableNeedDrain) return;
-    const events: WatchEvent[] = [];
     while (!this.#isOver) {
-      const count = this.#watch.next(events, BATCH_EVENTS_MAX);
-      let goesOn = true;
-      if (count > 0) {
-        const isLast = events[count - 1]!.type === "ERROR";
-        goesOn = this.#send(events);
-        events.length = 0;
-        if (isLast) this.end();
-      }
-      if (count === BATCH_EVENTS_MAX && this.#pauses()) return;
-      if (!goesOn) return;
+      const events = this.#unsent ?? [];
       // Fewer than requested: there are no more now, or the watch calls back in a moment.
-      if (count < BATCH_EVENTS_MAX) {
+      let mayHaveMore = events.length > 0 || this.#watch.next(events, BATCH_EVENTS_MAX) === BATCH_EVENTS_MAX;
+      let goesOn = true;
+      if (events.length > 0) {
+        const parts = this.#encodeBatch(events);
+        mayHaveMore ||= this.#unsent !== undefined;
+        goesOn = this.#send(events, parts);
+        if (events.at(-1)!.type === "ERROR") this.end();
+      }
+      if (mayHaveMore && this.#pauses()) return;
+      if (!goesOn) return;
+      if (!mayHaveMore) {
         if (!this.#isCaughtUp) this.#observer.caughtUp();
         this.#isCaughtUp = true;
         this.#watch.onReady(this.#pump);
@@ -120,11 +124,22 @@ export class WatchWriter implements TrackedWatch {
     return this.#isPaused;
   }
 
-  /** False where the client is to catch up first. */
-  #send(events: readonly WatchEvent[]): boolean {
-    const sink = this.#sink;
+  /** The frames of the events that fit in one write; the others move from `events` to `#unsent`. */
+  #encodeBatch(events: WatchEvent[]): ByteSource[] {
     const parts: ByteSource[] = [];
-    for (const event of events) this.#encode(event, parts);
+    let count = 0;
+    for (let bytes = 0; count < events.length && bytes < BATCH_BYTES_MAX; count++) {
+      const first = parts.length;
+      this.#encode(events[count]!, parts);
+      for (let at = first; at < parts.length; at++) bytes += parts[at]!.length;
+    }
+    this.#unsent = count < events.length ? events.splice(count) : undefined;
+    return parts;
+  }
+
+  /** False where the client is to catch up first. */
+  #send(events: readonly WatchEvent[], parts: readonly ByteSource[]): boolean {
+    const sink = this.#sink;
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     const bytesMax = sink.joinsWrites ? events.length * LARGE_EVENT_BYTES : JOINED_BYTES_MAX;
