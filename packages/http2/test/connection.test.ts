@@ -10,10 +10,10 @@ import {
   type HeaderField,
   HpackDecoder,
 } from "../src/index.ts";
+import { frame, framesOf, PREFACE, rawClient } from "./support/raw-client.ts";
 
 type Handler = (stream: H2Stream, fields: readonly HeaderField[]) => void;
 
-const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 const BOUNDS: Omit<H2ConnectionOptions, "request" | "closed"> = {
   concurrentStreamsMax: 100,
   streamWindowBytes: 64 * 1024,
@@ -64,28 +64,6 @@ async function answerOf(stream: ClientHttp2Stream): Promise<{ status: number; bo
   stream.on("data", (chunk: Buffer) => chunks.push(chunk));
   await once(stream, "end");
   return { status: headers[":status"]!, body: Buffer.concat(chunks) };
-}
-
-function frame(type: number, flags: number, stream: number, payload: Buffer): Buffer {
-  const bytes = Buffer.alloc(9);
-  bytes.writeUIntBE(payload.length, 0, 3);
-  bytes[3] = type;
-  bytes[4] = flags;
-  bytes.writeUInt32BE(stream, 5);
-  return Buffer.concat([bytes, payload]);
-}
-
-type Frame = [type: number, flags: number, stream: number, payload: Buffer];
-
-function framesOf(received: Buffer): Frame[] {
-  const frames: Frame[] = [];
-  for (let at = 0; at + 9 <= received.length; ) {
-    const length = received.readUIntBE(at, 3);
-    const payload = received.subarray(at + 9, at + 9 + length);
-    frames.push([received[at + 3]!, received[at + 4]!, received.readUInt32BE(at + 5), payload]);
-    at += 9 + length;
-  }
-  return frames;
 }
 
 test("a response without trailers ends with its last part, with its head, or on its own", async (t) => {
@@ -222,37 +200,6 @@ test("a body is taken as fast as it is dealt with, and not faster than the windo
   t.is(String((await answerOf(request)).body), "300000");
 });
 
-/** A client that writes frames as it likes; `until` waits for one that is as asked. */
-function rawClient(t: ExecutionContext, port: number) {
-  const socket = connectTcp(port, "127.0.0.1").setNoDelay(true);
-  t.teardown(() => socket.destroy());
-  let received: Buffer = Buffer.alloc(0);
-  const looks = new Set<() => void>();
-  const look = () => {
-    for (const one of looks) one();
-  };
-  socket.on("data", (chunk: Buffer) => {
-    received = Buffer.concat([received, chunk]);
-    look();
-  });
-  socket.on("error", () => {});
-  socket.on("close", look);
-  socket.write(Buffer.concat([PREFACE, frame(4, 0, 0, Buffer.alloc(0))]));
-  const frames = () => framesOf(received);
-  const until = (is: (of: Frame) => boolean): Promise<Frame | undefined> =>
-    new Promise((resolve) => {
-      const check = () => {
-        const found = frames().find(is);
-        if (found === undefined && !socket.closed) return;
-        looks.delete(check);
-        resolve(found);
-      };
-      looks.add(check);
-      check();
-    });
-  return { socket, frames, until, write: (...parts: Buffer[]) => socket.write(Buffer.concat(parts)) };
-}
-
 const GET = Buffer.from([0x82, 0x84, 0x86]);
 const CANCEL = Buffer.from([0, 0, 0, 8]);
 
@@ -265,7 +212,7 @@ test("more streams than agreed are rejected", async (t) => {
   t.is(code.readUInt32BE(0), constants.NGHTTP2_REFUSED_STREAM);
 });
 
-test("large responses on their way cost no new stream, up to the limit for a client that reads", async (t) => {
+test("large responses on their way cost a reading client no new stream, up to a limit", async (t) => {
   const port = await serve(
     t,
     (stream) => {
