@@ -29,7 +29,7 @@ export class TestCount {
     if (exitCode !== 0) this.#failures.push(`  ✘ ${title}`);
   }
 
-  /** The lines that end the output. They repeat the failures, since a CI service may keep only a log's end. */
+  /** The last lines of the output repeat the failures, since a CI service may keep only a log's end. */
   summary() {
     const repeated = [...this.#explanations.slice(0, EXPLAINED_LINES_MAX), ...this.#failures];
     const total = `${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped`;
