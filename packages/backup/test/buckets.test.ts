@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -59,6 +59,16 @@ async function keepsTheContract(t: ExecutionContext, bucket: Bucket, count = 8):
 
 test("a folder is a bucket", async (t) => {
   await keepsTheContract(t, await bucketAt(t, join(await folderOf(t), "new")));
+});
+
+test("a folder that disappears during a listing is an outage, not the end of the objects", async (t) => {
+  const url = join(await folderOf(t), "backup");
+  const bucket = await bucketAt(t, url);
+  for (const name of "ab") await bucket.put(`t/snapshots/${name}`, [Buffer.from(name)]);
+  const listing = bucket.list("t/snapshots")[Symbol.asyncIterator]();
+  t.like((await listing.next()).value, { name: "t/snapshots/a" });
+  await rename(url, `${url}.away`);
+  await t.throwsAsync(listing.next(), { code: "BACKUP_UNAVAILABLE" });
 });
 
 test("S3 is listed in pages and written in parts, and a failed upload is aborted", async (t) => {

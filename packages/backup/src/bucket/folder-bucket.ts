@@ -68,7 +68,7 @@ export class FolderBucket implements Bucket {
       await this.#checkRoot();
       yield* createReadStream(join(this.url, name), { highWaterMark: 2 ** 20 });
     } catch (error) {
-      if (!isAbsent(error)) throw this.#failure(error);
+      await this.#requireAbsent(error);
       throw new CodedError("BACKUP_MISSING", `${this.url}/${name} is missing`);
     }
   }
@@ -110,6 +110,15 @@ export class FolderBucket implements Bucket {
     this.#mayCreate = false;
   }
 
+  /**
+   * Throws unless `error` means that the bucket is there and lacks the file. Safety: the folder may have
+   * disappeared since it was checked, and a writer that finds no snapshot or head gives up its backlog.
+   */
+  async #requireAbsent(error: unknown): Promise<void> {
+    if (!isAbsent(error)) throw this.#failure(error);
+    await this.#checkRoot();
+  }
+
   /** Runs `use`, and again after creating the folder if it is absent. */
   async #inFolder<Result>(folder: string, use: () => Promise<Result>): Promise<Result> {
     try {
@@ -137,14 +146,14 @@ export class FolderBucket implements Bucket {
       await this.#checkRoot();
       return await readdir(join(this.url, folder));
     } catch (error) {
-      if (isAbsent(error)) return [];
-      throw this.#failure(error);
+      await this.#requireAbsent(error);
+      return [];
     }
   }
 
   #stat(name: string) {
-    return stat(join(this.url, name)).catch((error: unknown) => {
-      if (!isAbsent(error)) throw this.#failure(error);
+    return stat(join(this.url, name)).catch(async (error: unknown) => {
+      if (name !== "" || !isAbsent(error)) await this.#requireAbsent(error);
       return undefined;
     });
   }
