@@ -15,6 +15,9 @@ const STATUS_OF: Readonly<Record<string, string>> = lookupTable({
   ERR_HTTP_REQUEST_TIMEOUT: "408 Request Timeout",
 });
 
+/** Bound: how long a client may go on sending after the last response of an HTTP/2 connection. */
+const READING_MS_MAX = 60_000;
+
 const ending = new WeakSet<Socket>();
 
 /** Whether the connection is closing: no further request on it may be processed. */
@@ -36,7 +39,12 @@ function endGently(socket: Socket): void {
  * long as it reads what the kernel still holds.
  */
 export function endAfterReading(socket: Socket): void {
-  socket.end(() => throwAway(socket, () => false));
+  socket.end(() => {
+    if (socket.destroyed) return;
+    const timer = setTimeout(() => socket.destroy(), READING_MS_MAX).unref();
+    socket.once("close", () => clearTimeout(timer));
+    throwAway(socket, () => false);
+  });
 }
 
 /** Ends the connection if the client stops sending, or sends too much, before `isOver` returns true. */
