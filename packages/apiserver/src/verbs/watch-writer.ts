@@ -92,9 +92,10 @@ export class WatchWriter implements TrackedWatch {
       let mayHaveMore = events.length > 0 || this.#watch.next(events, BATCH_EVENTS_MAX) === BATCH_EVENTS_MAX;
       let goesOn = true;
       if (events.length > 0) {
-        const parts = this.#encodeBatch(events);
+        const parts: ByteSource[] = [];
+        const bytes = this.#encodeBatch(events, parts);
         mayHaveMore ||= this.#unsent !== undefined;
-        goesOn = this.#send(events, parts);
+        goesOn = this.#send(events, parts, bytes);
         if (events.at(-1)!.type === "ERROR") this.end();
       }
       if (mayHaveMore && this.#pauses()) return;
@@ -124,24 +125,22 @@ export class WatchWriter implements TrackedWatch {
     return this.#isPaused;
   }
 
-  /** The frames of the events that fit in one write; the others move from `events` to `#unsent`. */
-  #encodeBatch(events: WatchEvent[]): ByteSource[] {
-    const parts: ByteSource[] = [];
+  /** Appends the frames that fit in one write and returns their size; other `events` move to `#unsent`. */
+  #encodeBatch(events: WatchEvent[], parts: ByteSource[]): number {
     let count = 0;
-    for (let bytes = 0; count < events.length && bytes < BATCH_BYTES_MAX; count++) {
+    let bytes = 0;
+    for (; count < events.length && bytes < BATCH_BYTES_MAX; count++) {
       const first = parts.length;
       this.#encode(events[count]!, parts);
       for (let at = first; at < parts.length; at++) bytes += parts[at]!.length;
     }
     this.#unsent = count < events.length ? events.splice(count) : undefined;
-    return parts;
+    return bytes;
   }
 
   /** False where the client is to catch up first. */
-  #send(events: readonly WatchEvent[], parts: readonly ByteSource[]): boolean {
+  #send(events: readonly WatchEvent[], parts: readonly ByteSource[], bytes: number): boolean {
     const sink = this.#sink;
-    let bytes = 0;
-    for (const part of parts) bytes += part.length;
     const bytesMax = sink.joinsWrites ? events.length * LARGE_EVENT_BYTES : JOINED_BYTES_MAX;
     let goesOn = true;
     if (!parts.every(Buffer.isBuffer)) goesOn = this.#sendCopied(parts);
