@@ -103,9 +103,12 @@ export class FolderBucket implements Bucket {
 
   async #checkRoot(): Promise<void> {
     if (this.#mayCreate) await makeFolder(this.url);
-    else if (!(await this.#stat(""))) {
-      const message = `the backup folder ${this.url} does not exist: check the path, or mount its volume`;
-      throw new CodedError("BACKUP_UNAVAILABLE", message);
+    else {
+      await stat(this.url).catch((error: unknown) => {
+        if (!isAbsent(error)) throw this.#failure(error);
+        const message = `the backup folder ${this.url} does not exist: check the path, or mount its volume`;
+        throw new CodedError("BACKUP_UNAVAILABLE", message);
+      });
     }
     this.#mayCreate = false;
   }
@@ -153,7 +156,7 @@ export class FolderBucket implements Bucket {
 
   #stat(name: string) {
     return stat(join(this.url, name)).catch(async (error: unknown) => {
-      if (name !== "" || !isAbsent(error)) await this.#requireAbsent(error);
+      await this.#requireAbsent(error);
       return undefined;
     });
   }
