@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { connect as connectHttp2, constants } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { gzipSync } from "node:zlib";
+import { frame } from "@quorate/http2/raw-frame";
 import test from "ava";
 import { messageCodec } from "../src/codec/message-codec.ts";
 import { frameMessage } from "../src/grpc/grpc-framing.ts";
@@ -12,15 +13,6 @@ const PREFACE = b("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 const SETTINGS = bytes("000000 04 00 00000000");
 const putRequest = messageCodec("etcdserverpb.PutRequest");
 const rangeResponse = messageCodec("etcdserverpb.RangeResponse");
-
-function frame(type: number, flags: number, stream: number, payload: Buffer): Buffer {
-  const head = Buffer.alloc(9);
-  head.writeUIntBE(payload.length, 0, 3);
-  head[3] = type;
-  head[4] = flags;
-  head.writeUInt32BE(stream, 5);
-  return Buffer.concat([head, payload]);
-}
 
 /** A raw connection to a surface that collects what comes. */
 async function rawConnection({ url }: Surface): Promise<{ socket: Socket; received: () => Buffer }> {

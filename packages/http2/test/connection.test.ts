@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from "node:net";
 import test, { type ExecutionContext } from "ava";
+import { frame } from "../src/contract/raw-frame.ts";
 import {
   H2Connection,
   type H2ConnectionOptions,
@@ -10,7 +11,7 @@ import {
   type HeaderField,
   HpackDecoder,
 } from "../src/index.ts";
-import { frame, framesOf, PREFACE, rawClient } from "./support/raw-client.ts";
+import { framesOf, PREFACE, rawClient } from "./support/raw-client.ts";
 
 type Handler = (stream: H2Stream, fields: readonly HeaderField[]) => void;
 

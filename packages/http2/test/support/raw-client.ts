@@ -1,17 +1,9 @@
 /** An HTTP/2 client at the level of frames, which can do what no library would. */
 import { connect as connectTcp } from "node:net";
 import type { ExecutionContext } from "ava";
+import { frame } from "../../src/contract/raw-frame.ts";
 
 export const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-
-export function frame(type: number, flags: number, stream: number, payload: Buffer): Buffer {
-  const bytes = Buffer.alloc(9);
-  bytes.writeUIntBE(payload.length, 0, 3);
-  bytes[3] = type;
-  bytes[4] = flags;
-  bytes.writeUInt32BE(stream, 5);
-  return Buffer.concat([bytes, payload]);
-}
 
 type Frame = [type: number, flags: number, stream: number, payload: Buffer];
 
