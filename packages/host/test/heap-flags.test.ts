@@ -3,9 +3,8 @@ import { type HeapState, heapFlags } from "../src/process/heap-flags.ts";
 
 const MIB = 1 << 20;
 
-/** The growth of the old generation in percent, and whether buffers count towards it. */
-function growthOf(usedMib: number, buffersMib: number, rest: Partial<HeapState> = {}): [number, boolean] {
-  const flags = heapFlags({
+function flagsOf(usedMib: number, buffersMib: number, rest: Partial<HeapState>): string {
+  return heapFlags({
     server: "api",
     youngSpace: 16 * MIB,
     oldSpace: usedMib * MIB,
@@ -15,6 +14,11 @@ function growthOf(usedMib: number, buffersMib: number, rest: Partial<HeapState> 
     isMarking: false,
     ...rest,
   });
+}
+
+/** The growth of the old generation in percent, and whether buffers count towards it. */
+function growthOf(usedMib: number, buffersMib: number, rest: Partial<HeapState> = {}): [number, boolean] {
+  const flags = flagsOf(usedMib, buffersMib, rest);
   return [Number(/percent=(\d+)/.exec(flags)![1]), !flags.includes("--no-external")];
 }
 
@@ -45,6 +49,12 @@ test("buffers count only where the heap is large, larger than they, and far from
 test("after large caches have loaded, the growth factor is not lowered before the next marking", (t) => {
   t.deepEqual(growthOf(380, 200, { hasLoadingLimit: true }), [300, true]);
   t.deepEqual(growthOf(380, 200), [40, true]);
+});
+
+test("the young generation grows to 16 MiB, and beside a large heap to 64", (t) => {
+  const grows = (usedMib: number, youngMib: number) =>
+    flagsOf(usedMib, 20, { youngSpace: youngMib * MIB }).includes("--semi-space-growth-factor=2");
+  t.deepEqual([grows(100, 8), grows(100, 16), grows(600, 32), grows(600, 64)], [true, false, true, false]);
 });
 
 test("a heap of a gigabyte and more grows by a fifth", (t) => {

@@ -81,6 +81,24 @@ test("marking in the background lowers the priority of V8's threads alone, and s
   t.not(first!.stdout, second!.stdout);
 });
 
+test("scavenges go on while the heap is marked in the background", (t) => {
+  const code = `const { constants, PerformanceObserver } = await import("node:perf_hooks");
+    (await import("node:v8")).setFlagsFromString("--semi-space-growth-factor=1 --heap-growing-percent=30");
+    tested.markInBackground();
+    let [last, hasOverlapped] = [0, false];
+    new PerformanceObserver((list) => {
+      for (const { detail: { kind } } of list.getEntries()) {
+        hasOverlapped ||=
+          last === constants.NODE_PERFORMANCE_GC_INCREMENTAL && kind === constants.NODE_PERFORMANCE_GC_MINOR;
+        last = kind;
+      }
+    }).observe({ entryTypes: ["gc"] });
+    for (const held = []; held.length < 300 && !hasOverlapped; await new Promise(setImmediate))
+      held.push(Array.from({ length: 5_000 }, () => ({ length: new Array(100 + held.length).length })));
+    console.log(hasOverlapped);`;
+  t.deepEqual(run("mark-in-background.ts", code), { stdout: "true\n", stderr: "" });
+});
+
 test("V8 counts a ballast as external memory, and it is not resident", (t) => {
   const code = `const { getHeapStatistics } = await import("node:v8");
     tested.holdBallastOnRequest();

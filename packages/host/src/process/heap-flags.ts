@@ -28,6 +28,8 @@ export const LARGE = { buffers: 96 << 20, heap: 192 << 20 } as const;
 
 /** Both semi-spaces together. V8 would grow them to 128 MB without saving time. */
 const YOUNG_BYTES_MAX = 16 << 20;
+/** A scavenge also visits each page of the old generation, so a large heap needs fewer of them. */
+const LARGE_YOUNG_BYTES_MAX = 64 << 20;
 /** Left alone, V8 lets a large heap grow fourfold between collections. */
 const OLD_GROWTH_PERCENT = 60;
 /** Bound: at 5,000 nodes 60 % are 550 MB of garbage. With this, a collection is due every 40 s there. */
@@ -55,7 +57,8 @@ export function countsBuffers(state: HeapState): boolean {
 
 /** The flags for `v8.setFlagsFromString`. */
 export function heapFlags(state: HeapState): string {
-  const factor = state.youngSpace > YOUNG_BYTES_MAX * 0.75 ? 1 : 2;
+  const youngMax = countsBuffers(state) ? LARGE_YOUNG_BYTES_MAX : YOUNG_BYTES_MAX;
+  const factor = state.youngSpace > youngMax * 0.75 ? 1 : 2;
   const counting = `--${countsBuffers(state) ? "" : "no-"}${COUNTS_BUFFERS}`;
   return `--semi-space-growth-factor=${factor} --heap-growing-percent=${growthPercent(state)} ${counting}`;
 }

@@ -7,13 +7,19 @@ import { readdirSync, readFileSync } from "node:fs";
 import { getPriority, setPriority } from "node:os";
 import { setFlagsFromString } from "node:v8";
 
-/** Together, the four helper threads weigh about as much as the main thread then. */
-const NICENESS = 6;
+/**
+ * Two helper threads on the main thread's core then leave it nine tenths. With two thirds it falls behind a
+ * large cluster's requests for as long as the marking lasts.
+ */
+const NICENESS = 13;
 
 /** For the rest of the process's life. */
 export function markInBackground(): void {
   // Marking then follows no clock. Set after the start, the flag implies no others: it seeds nothing.
   setFlagsFromString("--predictable");
+  // Scavenges go on during the marking, as in Node 20. Otherwise the young generation grows for all those
+  // seconds, by hundreds of megabytes, and the final pause has to copy half of it.
+  setFlagsFromString("--no-separate-gc-phases");
   // After 100 s without a full collection V8 would make one that compacts all it can, in one long pause.
   setFlagsFromString("--no-memory-reducer-favors-memory");
   try {
