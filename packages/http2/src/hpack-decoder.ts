@@ -4,6 +4,7 @@
  *
  * Bound: the dynamic table by the size that we announce (4 KiB), a block's fields by `headerBytesMax`.
  */
+import { BoundedCache } from "@quorate/base";
 import { decodeHuffman } from "./huffman.ts";
 import { STATIC_TABLE } from "./static-table.ts";
 import { readableText } from "./wire-text.ts";
@@ -38,6 +39,28 @@ const STATIC_ENTRIES: readonly Entry[] = STATIC_TABLE.map((field) => ({
   bytes: field[0].length + field[1].length + FIELD_OVERHEAD,
   isMalformed: false,
 }));
+
+/**
+ * Thousands of kubelets send the same values for these, and one copy stays in the CPU's cache. Safety: none
+ * is a credential, whose presence the time of a lookup could reveal. Bound: values of each, and their size.
+ */
+const SHARED_ENTRIES = new Map(
+  [":authority", ":method", "accept", "accept-encoding", "content-type", "user-agent"].map((name) => [
+    name,
+    new BoundedCache<string, Entry>(64),
+  ]),
+);
+const SHARED_BYTES_MAX = 512;
+
+function wellFormedEntry(name: string, value: string, bytes: number): Entry {
+  const shared = bytes <= SHARED_BYTES_MAX ? SHARED_ENTRIES.get(name) : undefined;
+  let entry = shared?.get(value);
+  if (entry === undefined) {
+    entry = { field: [name, value], bytes, isMalformed: false };
+    shared?.set(value, entry);
+  }
+  return entry;
+}
 
 /** A block that can't be read: the connection is of no use any more. */
 export class CompressionError extends Error {
@@ -110,7 +133,7 @@ export class HpackDecoder {
     const value = this.#text();
     const bytes = name.length + value.length + FIELD_OVERHEAD;
     const isNameBad = known === undefined ? !NAME.test(name) : known.isMalformed;
-    if (!isNameBad && !UNUSUAL.test(value)) return { field: [name, value], bytes, isMalformed: false };
+    if (!isNameBad && !UNUSUAL.test(value)) return wellFormedEntry(name, value, bytes);
     return { field: [name, readableText(value)], bytes, isMalformed: isNameBad || FORBIDDEN.test(value) };
   }
 

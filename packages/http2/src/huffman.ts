@@ -91,40 +91,38 @@ function insert(
   node.next[(code & 1) as 0 | 1] = symbol;
 }
 
-const FAILED = 0xffff;
-const UNKNOWN = 0xfffe;
+const FAILED = -1;
+const UNKNOWN = 0;
+const KNOWN = 1 << 30;
 
 /**
- * For a state and a byte: the state after it, and up to two symbols that ended within the byte (codes have
- * five bits or more), each 256 where there is none. Filled as they are met: clients use a few hundred of
- * 65,536, and all of them would hold up the first request.
+ * A step for each state and byte, in one word so that it costs one cache miss. From its lowest byte: the
+ * state after it, up to two symbols that ended within the byte (codes have five bits or more), and their
+ * count. Filled as they are met: clients use few of the 65,536, and all would hold up the first request.
  */
 interface Tables {
-  readonly next: Uint16Array;
-  readonly first: Uint16Array;
-  readonly second: Uint16Array;
+  readonly steps: Int32Array;
   readonly nodes: readonly Node[];
 }
 
 function buildTables(): Tables {
   const nodes = buildTree();
-  const column = (value: number) => new Uint16Array(nodes.length * 256).fill(value);
-  return { next: column(UNKNOWN), first: column(256), second: column(256), nodes };
+  return { steps: new Int32Array(nodes.length * 256), nodes };
 }
 
 /** `at`: the state times 256, and the byte. */
-function fillTables({ next, first, second, nodes }: Tables, at: number): void {
+function stepOf(nodes: readonly Node[], at: number): number {
   let state = nodes[at >> 8];
+  let [symbols, count] = [0, 0];
   for (let bit = 7; bit >= 0 && state; bit--) {
     const reached: Node | number | undefined = state.next[((at >> bit) & 1) as 0 | 1];
     if (typeof reached !== "number") state = reached;
     else {
-      if (first[at] === 256) first[at] = reached;
-      else second[at] = reached;
+      symbols |= reached << (8 * ++count);
       state = nodes[0];
     }
   }
-  next[at] = state ? state.id : FAILED;
+  return state ? KNOWN | (count << 24) | symbols | state.id : FAILED;
 }
 
 let tables: Tables | undefined;
@@ -133,7 +131,7 @@ let scratch = Buffer.allocUnsafe(1024);
 /** Decodes to a latin1 string; undefined if the encoding is invalid. */
 export function decodeHuffman(bytes: Uint8Array, start: number, end: number): string | undefined {
   tables ??= buildTables();
-  const { next, first, second, nodes } = tables;
+  const { steps, nodes } = tables;
   // No code is shorter than five bits.
   if (scratch.length < (end - start) * 2) scratch = Buffer.allocUnsafe((end - start) * 2);
   const out = scratch;
@@ -141,11 +139,13 @@ export function decodeHuffman(bytes: Uint8Array, start: number, end: number): st
   let state = 0;
   for (let at = start; at < end; at++) {
     const index = (state << 8) | bytes[at]!;
-    if (next[index] === UNKNOWN) fillTables(tables, index);
-    state = next[index]!;
-    if (state === FAILED) return undefined;
-    if (first[index]! < 256) out[length++] = first[index]!;
-    if (second[index]! < 256) out[length++] = second[index]!;
+    if (steps[index] === UNKNOWN) steps[index] = stepOf(nodes, index);
+    const step = steps[index]!;
+    if (step === FAILED) return undefined;
+    state = step & 0xff;
+    out[length] = step >> 8;
+    out[length + 1] = step >> 16;
+    length += (step >> 24) & 3;
   }
   return nodes[state]!.isPadding ? out.toString("latin1", 0, length) : undefined;
 }

@@ -47,7 +47,7 @@ export class KeepAlive {
 
   /** The client has sent something. */
   heard(): void {
-    this.#heardAt = performance.now();
+    if (this.#keepAlive !== undefined) this.#heardAt = performance.now();
   }
 
   /** The last request is over. */

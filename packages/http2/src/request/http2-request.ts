@@ -4,13 +4,13 @@
  *
  * Bound: of a body that nobody reads yet the client sends no more than the stream's window.
  */
-import { EventEmitter } from "node:events";
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { H2_ERROR } from "../frame.ts";
 import type { H2Stream, H2StreamListener } from "../h2-stream.ts";
 import { HeaderBlock } from "../header-block.ts";
 import type { HeaderField } from "../hpack-decoder.ts";
+import { callListeners, type Listeners, withListener, withoutListener } from "./listeners.ts";
 import { type RequestHead, readHead } from "./request-head.ts";
 import type { BodyListener, RequestStream, ResponseSink } from "./request-stream.ts";
 
@@ -21,7 +21,7 @@ let dateSecond = 0;
 let dateText = "";
 
 /** Created for each request's headers. */
-export class Http2Request extends EventEmitter implements RequestStream, ResponseSink, H2StreamListener {
+export class Http2Request implements RequestStream, ResponseSink, H2StreamListener {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
@@ -40,9 +40,10 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
   #isPaused = false;
   /** Bytes that were read and not yet given back to the client's window. */
   #unreturned = 0;
+  #onDrain: Listeners;
+  #onClose: Listeners;
 
   private constructor(stream: H2Stream, head: RequestHead) {
-    super();
     this.#stream = stream;
     this.method = head.method;
     this.url = head.path;
@@ -154,6 +155,16 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
     this.#stream.end(bytes === undefined ? {} : { bytes });
   }
 
+  on(event: "drain" | "close", listener: () => void): void {
+    if (event === "drain") this.#onDrain = withListener(this.#onDrain, listener);
+    else this.#onClose = withListener(this.#onClose, listener);
+  }
+
+  off(event: "drain" | "close", listener: () => void): void {
+    if (event === "drain") this.#onDrain = withoutListener(this.#onDrain, listener);
+    else this.#onClose = withoutListener(this.#onClose, listener);
+  }
+
   abort(): void {
     this.#stream.reset(H2_ERROR.INTERNAL_ERROR);
   }
@@ -186,11 +197,11 @@ export class Http2Request extends EventEmitter implements RequestStream, Respons
   closed(): void {
     this.#dropHeld();
     if (!this.#isBodyEnded) this.#body?.broken();
-    this.emit("close");
+    callListeners(this.#onClose);
   }
 
   drained(): void {
-    this.emit("drain");
+    callListeners(this.#onDrain);
   }
 
   #dropHeld(): void {
