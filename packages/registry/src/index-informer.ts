@@ -8,6 +8,8 @@ import type { StoredObject } from "./stored-object.ts";
 
 /** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. */
 export interface IndexHandlers {
+  /** Put before each key: an index of several resources then shares its keys with the informers. */
+  readonly keyPrefix?: string;
   readonly set: (key: string, object: StoredObject, previous?: StoredObject) => void;
   readonly remove: (key: string) => void;
 }
@@ -26,11 +28,11 @@ export class IndexInformer {
     this.#log = options.log;
     this.#follower = new ObjectInformer(options, {
       seen: (object, previous) => {
-        const key = keyOf(object);
+        const key = this.#keyOf(object);
         this.#deliveredIn.set(key, this.#round);
         handlers.set(key, object, previous);
       },
-      gone: (object) => this.#forget(keyOf(object)),
+      gone: (object) => this.#forget(this.#keyOf(object)),
       restarted: () => this.#beginRound(),
     });
     this.#follower.start();
@@ -68,8 +70,9 @@ export class IndexInformer {
     this.#deliveredIn.delete(key);
     this.#handlers.remove(key);
   }
-}
 
-function keyOf({ namespace, name }: StoredObject): string {
-  return `${namespace}/${name}`;
+  /** Joined: V8 keeps a concatenation as a tree of strings, which every full garbage collection walks. */
+  #keyOf({ namespace, name }: StoredObject): string {
+    return [this.#handlers.keyPrefix ?? "", namespace, "/", name].join("");
+  }
 }

@@ -30,8 +30,9 @@ export class ObjectWatcher {
   readonly #kind: Kind;
   /** Each with the scope under which it is counted, if it is. */
   readonly #cursors = new Map<ObjectCursor, Scope | undefined>();
-  /** The newest bookmark, shared by watchers that request one at the same revision. */
+  /** The newest bookmark of each kind, shared by watchers that request one at the same revision. */
   #bookmark: WatchEvent | undefined;
+  #initialEventsEnd: WatchEvent | undefined;
   #zeroValue: KubernetesObject | undefined;
   #opening = 0;
   #rebuilds = 0;
@@ -185,8 +186,8 @@ export class ObjectWatcher {
   };
 
   readonly #bookmarkOf = (revision: number, initialEventsEnd: boolean): WatchEvent => {
-    const isSame = this.#bookmark?.revision === revision && !initialEventsEnd;
-    if (isSame) return this.#bookmark!;
+    const newest = initialEventsEnd ? this.#initialEventsEnd : this.#bookmark;
+    if (newest?.revision === revision) return newest;
     this.#zeroValue ??= zeroValueOf(this.#schema, this.#resource);
     const object: KubernetesObject = {
       ...this.#zeroValue,
@@ -196,7 +197,8 @@ export class ObjectWatcher {
       },
     };
     const event = new TypedEvent("BOOKMARK", revision, plainObject(object, revision));
-    if (!initialEventsEnd) this.#bookmark = event;
+    if (initialEventsEnd) this.#initialEventsEnd = event;
+    else this.#bookmark = event;
     return event;
   };
 }

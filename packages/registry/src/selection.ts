@@ -84,7 +84,7 @@ function keysOf(
   name: string | undefined,
 ): Pick<Selection, "start" | "end" | "key"> {
   if (name !== undefined && (namespace !== "" || !resource.namespaced)) {
-    const key = resource.namespaced ? `${namespace}/${name}` : name;
+    const key = resource.namespaced ? [namespace, name].join("/") : name;
     return { start: key, end: `${key}\0`, key };
   }
   // "0" follows "/".

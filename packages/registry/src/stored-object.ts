@@ -16,6 +16,8 @@ export interface StoredObject {
   readonly name: string;
   /** mod_revision of its key: the object's resourceVersion. */
   readonly revision: number;
+  /** Its identity within this thread, for caches that must not retain it. */
+  readonly serial: number;
   /** The size of `message` if there is one, else `json`. */
   readonly bytes: number;
   /** The protobuf message as served in the storage version, if it is stored so. Must not be changed. */

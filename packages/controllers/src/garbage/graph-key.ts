@@ -16,7 +16,8 @@ export function resourceKeyOf({ group, resource }: Pick<ResourceTable, "group" |
 
 /** The key of an object; only its name may hold a `|`, as those of RBAC do. */
 export function graphKeyOf(resourceKey: string, namespace: string, name: string): string {
-  return `${resourceKey}|${namespace}|${name}`;
+  // One flat string, where a concatenation would stay a tree of several.
+  return [resourceKey, namespace, name].join("|");
 }
 
 /** The inverse of graphKeyOf. */

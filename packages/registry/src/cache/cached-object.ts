@@ -4,7 +4,7 @@
  * and watch.
  */
 
-import { BytePool, messageOf } from "@quorate/base";
+import { BoundedCache, BytePool, messageOf } from "@quorate/base";
 import {
   internalError,
   type JsonObject,
@@ -61,6 +61,21 @@ const MANAGED_FIELDS = pathOf("metadata.managedFields");
 /** Encodings live as long as their objects. */
 const encodingPool = new BytePool();
 
+let made = 0;
+
+/** Bound: lists of one field, by its value. The pods of a node share that of `spec.nodeName`. */
+const sharedFields = new BoundedCache<string, Field>(16_384);
+const SHARED_LENGTH_MAX = 253;
+
+function withField(next: Field | undefined, name: string, value: string): Field {
+  const isShared = next === undefined && value.length <= SHARED_LENGTH_MAX;
+  const known = isShared ? sharedFields.get(value) : undefined;
+  if (known?.name === name) return known;
+  const field = { name: pathOf(name).text, value, next };
+  if (isShared) sharedFields.set(value, field);
+  return field;
+}
+
 type Labels = Readonly<Record<string, string>> | undefined;
 
 function jsonAt(json: Buffer, path: string): Buffer | undefined {
@@ -73,6 +88,7 @@ export class CachedObject implements StoredObject {
   readonly namespace: string;
   readonly name: string;
   readonly revision: number;
+  readonly serial = made++;
   /** As served; if `#foreign` is set, as another server stored them. */
   #held: Buffer | Delta;
   #initialBytes: number;
@@ -243,8 +259,8 @@ export class CachedObject implements StoredObject {
       if (known.name === name) return known.value;
     }
     const value = read((path) => this.valueAt(path), name);
-    this.#fields = { name: pathOf(name).text, value, next: this.#fields };
-    return value;
+    this.#fields = withField(this.#fields, name, value);
+    return this.#fields.value;
   }
 
   valueAt(path: string): JsonValue | undefined {

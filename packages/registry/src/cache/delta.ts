@@ -31,6 +31,11 @@ export function fitsDelta(length: number): boolean {
   return length >= DELTA_BYTES.min && length <= DELTA_BYTES.max;
 }
 
+/** The instructions of the delta that is being copied: bytes are read much faster than characters. */
+const program = Buffer.allocUnsafeSlow(DELTA_BYTES.max);
+const numbers = dataViewOf(program);
+const LOOPED_BYTES_MAX = 32;
+
 let peeked: { delta: Delta; bytes: Buffer; readonly scratch: Buffer } | undefined;
 
 /** Immutable, as its base must be. */
@@ -46,17 +51,20 @@ export class Delta implements ByteSource {
   }
 
   copy(into: Buffer, start: number): number {
-    const text = this.#instructions;
-    for (let i = 0; i < text.length; ) {
-      const at = numberAt(text, i);
-      if (at >= this.length) break;
-      const count = Math.min(numberAt(text, i + 2), this.length - at);
-      const from = numberAt(text, i + 4);
+    const { length } = this;
+    const end = program.write(this.#instructions, "latin1");
+    for (let i = 0; i < end; ) {
+      const at = numbers.getUint16(i, true);
+      if (at >= length) break;
+      const whole = numbers.getUint16(i + 2, true);
+      const count = Math.min(whole, length - at);
+      const from = numbers.getUint16(i + 4, true);
       i += HEAD_BYTES;
       if (from !== LITERAL) this.#base.copy(into, start + at, from, from + count);
       else {
-        for (let k = 0; k < count; k++) into[start + at + k] = text.charCodeAt(i + k);
-        i += numberAt(text, i - 4);
+        if (count > LOOPED_BYTES_MAX) program.copy(into, start + at, i, i + count);
+        else for (let k = 0; k < count; k++) into[start + at + k] = program[i + k]!;
+        i += whole;
       }
     }
     return this.length;
@@ -80,10 +88,6 @@ export class Delta implements ByteSource {
     peeked = { delta: this, bytes: scratch.subarray(0, this.copy(scratch, 0)), scratch };
     return peeked.bytes;
   }
-}
-
-function numberAt(text: string, at: number): number {
-  return text.charCodeAt(at) | (text.charCodeAt(at + 1) << 8);
 }
 
 function hashAt(view: DataView, at: number): number {

@@ -3,7 +3,7 @@
  * certificate requests. The informers start with the first kubelet request: a server without nodes pays
  * nothing.
  */
-import type { Clock, Log } from "@quorate/base";
+import { BoundedCache, type Clock, type Log } from "@quorate/base";
 import { objectIn, stringIn } from "@quorate/object";
 import { IndexInformer, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { NodeReferences } from "./node-references.ts";
@@ -32,11 +32,11 @@ interface Part {
   readonly remove?: (references: NodeReferences, key: string) => void;
 }
 
-function place(references: NodeReferences, key: string, object: StoredObject, read?: () => string[]): void {
+function place(references: NodeReferences, key: string, object: StoredObject, pod?: StoredObject): void {
   const node = object.valueAt("spec.nodeName");
   // It may have replaced an object of its name while the watch was disconnected.
   if (typeof node !== "string" || node === "") references.removeSource(key);
-  else references.setSource(key, node, read);
+  else references.setSource(key, node, pod);
 }
 
 /** An object that names its node, and refers to nothing else. */
@@ -48,7 +48,20 @@ function targetsOf(stored: StoredObject): string[] {
   const pod = stored.decodeSparsely();
   // Safety: nodes create mirror pods themselves, and must not gain permissions through them.
   if (pod.metadata.annotations?.[MIRROR] !== undefined) return [];
-  return referencesOfPod(pod).map((reference) => reference.replace("/", () => `/${stored.namespace}/`));
+  return referencesOfPod(pod).map((reference) =>
+    sharedTarget(reference.replace("/", () => `/${stored.namespace}/`)),
+  );
+}
+
+/** Bound: the pods of a workload refer to the same objects, and share those keys while they are here. */
+const sharedTargets = new BoundedCache<string, string>(32_768);
+const SHARED_LENGTH_MAX = 256;
+
+function sharedTarget(target: string): string {
+  if (target.length > SHARED_LENGTH_MAX) return target;
+  const known = sharedTargets.get(target);
+  if (known === undefined) sharedTargets.set(target, target);
+  return known ?? target;
 }
 
 const PARTS: readonly Part[] = [
@@ -57,8 +70,7 @@ const PARTS: readonly Part[] = [
     resource: "pods",
     set: (references, key, pod, previous) => {
       if (previous !== undefined && references.isRead(key) && hasSameTargets(pod, previous)) return;
-      // Bound: no closure here may name `previous`. They share one scope, and this one is kept with the pod.
-      place(references, key, pod, () => targetsOf(pod));
+      place(references, key, pod, pod);
     },
   },
   {
@@ -84,7 +96,7 @@ const PARTS: readonly Part[] = [
 
 /** Watches from the first request until `stop`. */
 export class NodeReferenceInformer {
-  readonly #references = new NodeReferences();
+  readonly #references = new NodeReferences(targetsOf);
   readonly #stores: ObjectStores;
   readonly #clock: Clock;
   readonly #log: Log;
@@ -117,12 +129,12 @@ export class NodeReferenceInformer {
 
   #follow({ group, resource, set, remove }: Part): IndexInformer {
     const references = this.#references;
-    const keyOf = (name: string): string => `${resource}/${name}`;
     return new IndexInformer(
       { store: this.#stores.store(group, resource), clock: this.#clock, log: this.#log },
       {
-        set: (name, object, previous) => set(references, keyOf(name), object, previous),
-        remove: (name) => (remove ?? removeSource)(references, keyOf(name)),
+        keyPrefix: `${resource}/`,
+        set: (key, object, previous) => set(references, key, object, previous),
+        remove: (key) => (remove ?? removeSource)(references, key),
       },
     );
   }

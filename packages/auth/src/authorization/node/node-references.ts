@@ -7,6 +7,7 @@
  *     persistentvolumes//pv1               -> who reaches the claim
  *     secrets/dev/ceph                     -> who reaches a volume that names it
  */
+import type { StoredObject } from "@quorate/registry";
 
 interface Volume {
   readonly claim: string;
@@ -16,11 +17,10 @@ interface Volume {
 /** Something on a node: a pod, an attachment, ... */
 interface Source {
   readonly node: Node;
-  /** What it refers to, or the function that finds that out. */
-  targets: readonly string[] | ReadTargets;
+  /** The pod, until `targets` have been read from it. */
+  unread: StoredObject | undefined;
+  targets: readonly string[];
 }
-
-type ReadTargets = () => readonly string[];
 
 interface Node {
   readonly name: string;
@@ -37,28 +37,35 @@ const NO_TARGETS: readonly string[] = [];
  * read so far don't explain, so neither a start nor a binding pays for it.
  */
 export class NodeReferences {
+  readonly #targetsOf: (pod: StoredObject) => readonly string[];
   readonly #sources = new Map<string, Source>();
   readonly #nodes = new Map<string, Node>();
   readonly #volumes = new Map<string, Volume>();
   readonly #volumesBySecret = new Map<string, Set<string>>();
 
-  /** Something on a node, which may read it and all that it refers to. */
-  setSource(key: string, nodeName: string, read?: ReadTargets): void {
+  /** `targetsOf` reads what a pod refers to. */
+  constructor(targetsOf: (pod: StoredObject) => readonly string[]) {
+    this.#targetsOf = targetsOf;
+  }
+
+  /** Something on a node, which may read it and, if it is a `pod`, all that it refers to. */
+  setSource(key: string, nodeName: string, pod?: StoredObject): void {
     this.removeSource(key);
     let node = this.#nodes.get(nodeName);
     if (node === undefined) {
       node = { name: nodeName, sources: 0, counts: new Map(), unread: new Set() };
       this.#nodes.set(nodeName, node);
     }
-    const source = { node, targets: read ?? NO_TARGETS };
+    const source = { node, unread: pod, targets: NO_TARGETS };
     node.sources++;
-    if (read) node.unread.add(source);
+    if (pod) node.unread.add(source);
     this.#sources.set(key, source);
   }
 
   /** Whether the references of a source have been read. */
   isRead(key: string): boolean {
-    return typeof this.#sources.get(key)?.targets === "object";
+    const source = this.#sources.get(key);
+    return source !== undefined && source.unread === undefined;
   }
 
   removeSource(key: string): void {
@@ -67,7 +74,7 @@ export class NodeReferences {
     this.#sources.delete(key);
     const { node, targets } = source;
     if (--node.sources === 0) this.#nodes.delete(node.name);
-    if (typeof targets === "function") node.unread.delete(source);
+    if (source.unread) node.unread.delete(source);
     else count(node, targets, -1);
   }
 
@@ -97,7 +104,8 @@ export class NodeReferences {
     if (node === undefined) return false;
     if (this.#sources.get(target)?.node === node || this.#refersTo(node, target)) return true;
     for (const source of node.unread) {
-      source.targets = (source.targets as ReadTargets)();
+      source.targets = this.#targetsOf(source.unread!);
+      source.unread = undefined;
       node.unread.delete(source);
       count(node, source.targets, 1);
       if (this.#refersTo(node, target)) return true;

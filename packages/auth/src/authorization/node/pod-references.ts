@@ -56,8 +56,9 @@ function addEnvironment(container: JsonObject, add: Add): void {
 }
 
 function addVolume(pod: KubernetesObject, volume: JsonObject, add: Add): void {
-  for (const [type, secretOf] of Object.entries(SECRET_OF_VOLUME)) {
-    if (hasField(volume, type)) add("secrets", secretOf(objectIn(volume, type)));
+  for (const type in volume) {
+    const secretOf = SECRET_OF_VOLUME[type];
+    if (secretOf) add("secrets", secretOf(objectIn(volume, type)));
   }
   add("configmaps", stringIn(objectIn(volume, "configMap"), "name"));
   for (const source of objectsIn(objectIn(volume, "projected"), "sources")) {
