@@ -94,7 +94,7 @@ export class FlowControl {
   #classes: readonly FlowClass[] = [];
   /** Cached by user object, which connections and tokens reuse, and by the user's names. */
   #candidates = new WeakMap<FlowUser, readonly Candidate[]>();
-  #candidatesByName = new Map<string, readonly Candidate[]>();
+  #candidatesByName = new Map<string, { readonly candidates: readonly Candidate[]; last: FlowUser }>();
   #fraction = 0;
   #periods: Timer | undefined;
   #sweep: Timer | undefined;
@@ -173,18 +173,21 @@ export class FlowControl {
     return this.#classes.find(({ schema }) => schema.name === CATCH_ALL)!;
   }
 
-  /** User objects that are created per request are looked up by their names. */
+  /** By name, for user objects that are created per request. One that returns belongs to a connection. */
   #candidatesOf(user: FlowUser): readonly Candidate[] {
     const names = this.#candidatesByName;
     const key = `${user.name}\0${user.groups.join("\0")}`;
     const known = names.get(key);
-    if (known) return known;
+    if (known) {
+      if (known.last === user) this.#candidates.set(user, known.candidates);
+      known.last = user;
+      return known.candidates;
+    }
     const candidates = this.#classes
       .map((flow) => ({ flow, rules: rulesFor(flow.schema, user) }))
       .filter(({ rules }) => rules.length > 0);
     if (names.size >= USERS_MAX) names.clear();
-    names.set(key, candidates);
-    this.#candidates.set(user, candidates);
+    names.set(key, { candidates, last: user });
     return candidates;
   }
 
