@@ -14,11 +14,15 @@ import { freezeFields } from "./managed-fields.ts";
 /** Bound: shared sets, and the length of one. */
 const SETS_MAX = 256;
 const LENGTH_MAX = 8_192;
+/** Bound: short sets. Each node's Lease has its own, which names the uid of the Node. */
+const SHORT = { setsMax: 8_192, lengthMax: 320 } as const;
 /** Sharing a set costs more than parsing it, so only one in this many cache misses does it. */
 const LEARNING_EVERY = 13;
 const RECENT_MAX = 3;
 
-const sets = new BoundedCache<string, JsonObject>(SETS_MAX);
+const longSets = new BoundedCache<string, JsonObject>(SETS_MAX);
+const shortSets = new BoundedCache<string, JsonObject>(SHORT.setsMax);
+const setsFor = ({ length }: string) => (length <= SHORT.lengthMax ? shortSets : longSets);
 const texts = new WeakMap<object, string>();
 let misses = 0;
 /** The newest first. */
@@ -27,6 +31,7 @@ let newSets = 0;
 
 /** As `parseJson`; the result may be shared, and is frozen then. */
 export function parseFieldSet(text: string): JsonValue {
+  const sets = setsFor(text);
   const known = text.length > LENGTH_MAX ? undefined : sets.get(text);
   if (known !== undefined) return known;
   const fields = parseJson(text);
@@ -40,7 +45,8 @@ export function recentFieldSet(fields: FieldSet): FieldSet {
   if (known !== undefined || ++newSets % RECENT_MAX !== 0) return known ?? fields;
   const ordered = inFieldOrder(fields);
   if (!shareFieldSet(ordered as JsonObject)) return ordered;
-  sets.set(texts.get(ordered)!, ordered as JsonObject);
+  const text = texts.get(ordered)!;
+  setsFor(text).set(text, ordered as JsonObject);
   recent = [ordered, ...recent.slice(0, RECENT_MAX - 1)];
   return ordered;
 }
