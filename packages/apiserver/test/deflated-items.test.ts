@@ -9,7 +9,7 @@ const [head, tail] = [Buffer.from("head"), Buffer.from("tail")];
 let serial = 0;
 
 const objectOf = (bytes: number) =>
-  ({ bytes, message: Buffer.alloc(bytes, `object ${serial++} `) }) as StoredObject;
+  ({ bytes, serial, message: Buffer.alloc(bytes, `object ${serial++} `) }) as StoredObject;
 
 /** Also returns whether the stream decompresses to the list. */
 async function send(cache: DeflatedItems, items: readonly StoredObject[], form = "v1") {
@@ -65,5 +65,44 @@ test("several runs are being compressed while the first is awaited, but not all"
   };
   const [, first] = new DeflatedItems(new ManualClock()).gzip("v1", { head, items, tail, encode });
   await first;
-  t.is(encoded, 7);
+  t.is(encoded, 15);
+});
+
+test("changed runs are compressed together, though cached ones lie between them", async (t) => {
+  const cache = new DeflatedItems(new ManualClock());
+  const items = Array.from({ length: 100 }, () => objectOf(100_000));
+  await send(cache, items);
+  for (let at = 9; at < 100; at += 10) items[at] = objectOf(100_000);
+  let encoded = 0;
+  const encode = () => [Buffer.from(String(encoded++))];
+  const [, first] = cache.gzip("v1", { head, items, tail, encode });
+  await first;
+  t.is(encoded, 10);
+});
+
+test("runs last while lists use them, stay large under churn, and outlive the stale ones", async (t) => {
+  const [clock, random] = [new ManualClock(), seededRandom(3)];
+  const cache = new DeflatedItems(clock, 60_000);
+  const items = Array.from({ length: 280 }, () => objectOf(8_000));
+  const anywhere = () => Math.floor(random.next() * items.length);
+  let { chunks: last } = await send(cache, items);
+  const fewest = last.length;
+  for (let round = 0; round < 100; round++) {
+    clock.advance(60_000);
+    items.splice(anywhere(), 1);
+    items.splice(anywhere(), 0, objectOf(8_000));
+    const { chunks, isRight } = await send(cache, items);
+    const fresh = chunks.filter((chunk) => !last.includes(chunk)).length;
+    t.true(isRight && fresh <= 8 && chunks.length < 2 * fewest, `${round}: ${fresh} of ${chunks.length}`);
+    last = chunks;
+  }
+});
+
+test("beyond the limit, the least recently used runs are dropped", async (t) => {
+  const cache = new DeflatedItems(new ManualClock(), 1_500);
+  const [a, b, c] = [objectOf(100), objectOf(100), objectOf(100)];
+  const runOf = async (object: StoredObject) => (await send(cache, [object])).chunks[2];
+  const [ofA, ofB] = [await runOf(a), await runOf(b), await runOf(a), await runOf(c)];
+  t.is(await runOf(a), ofA);
+  t.not(await runOf(b), ofB);
 });

@@ -15,7 +15,7 @@ const OPTIONS = {
  * A stream finishes one piece in each turn of the event loop, and a busy server has few turns. Bound: the
  * log's syncs queue behind these pieces in the pool, for a few milliseconds at most.
  */
-export const STREAMS_MAX = 8;
+export const STREAMS_MAX = 16;
 const NOTHING = Buffer.alloc(0);
 
 let streams: DeflateRaw[] = [];

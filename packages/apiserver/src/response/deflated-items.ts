@@ -3,10 +3,11 @@
  * Few objects change between two lists, and after a failover all controllers list at once, so most runs are
  * sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent.
  *
- * Bound: all runs are dropped after BYTES_MAX of them, and TTL_MS after the first. None retains an object.
+ * Bound: BYTES_MAX, beyond which the least recently used runs go, and TTL_MS after a run's last use. Runs
+ * name their objects by serial number: a WeakMap of all pods would lengthen the garbage collector's pauses.
  */
 import zlib from "node:zlib";
-import { BytePool, type Clock } from "@quorate/base";
+import { BytePool, type Clock, QueueMap } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
 import type { StoredObject } from "@quorate/registry";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
@@ -16,6 +17,11 @@ import type { Chunk } from "./send-chunks.ts";
 
 const BYTES_MAX = 128 << 20;
 const TTL_MS = 120_000;
+const SWEEP_MS = 30_000;
+/** What a run takes on the heap, so that many tiny ones count too. */
+const HEAP_BYTES = { ofRun: 512, ofObject: 8 } as const;
+/** Bound: cached runs that a list looks ahead over, for others to compress meanwhile. */
+const AHEAD_MAX = 128;
 /** Of the objects in a run. With what separates them, most runs fit one pooled block. */
 const RUN_BYTES_MAX = 112 << 10;
 
@@ -31,116 +37,146 @@ export interface EncodedList {
   encode(start: number, end: number): Iterable<Buffer>;
 }
 
-interface Run {
-  /** Objects in it. */
-  readonly count: number;
+/** A part of a gzip stream that depends on no other. */
+interface Piece {
   readonly length: number;
   readonly checksum: number;
   readonly shift: number;
-  readonly deflated: Promise<Buffer>;
+  /** A promise until it is compressed. */
+  deflated: Chunk;
 }
 
-type Runs = WeakMap<StoredObject, Run>;
+interface Run {
+  readonly form: string;
+  readonly serials: readonly number[];
+  readonly objectBytes: number;
+  readonly piece: Piece;
+  /** What it adds to the size of the cache. */
+  countedBytes: number;
+  usedMs: number;
+}
 
 /** The runs of one server. A form is an encoding and a version, of whole objects or of their metadata. */
 export class DeflatedItems {
   readonly #clock: Clock;
-  readonly #forms = new Map<string, Runs>();
+  readonly #bytesMax: number;
+  /** By form, then by the serial of their first object. */
+  readonly #forms = new Map<string, Map<number, Run>>();
+  /** The least recently used first. */
+  readonly #byUse = new QueueMap<Run, undefined>();
   #bytes = 0;
-  #isExpiring = false;
+  #isSweeping = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, bytesMax = BYTES_MAX) {
     this.#clock = clock;
+    this.#bytesMax = bytesMax;
   }
 
-  /** The list as one gzip stream. Runs are compressed ahead, one for each stream. */
+  /** The list as one gzip stream. Runs are compressed ahead, one for each zlib stream. */
   *gzip(form: string, list: EncodedList): Generator<Chunk> {
-    let [checksum, length] = [0, 0];
-    const ahead: Promise<Buffer>[] = [];
+    let [checksum, length, pending] = [0, 0, 0];
+    const ahead: Chunk[] = [];
     yield GZIP_HEAD;
-    for (const run of this.#runsOf(form, list)) {
-      checksum = joinCrc32(checksum, run.checksum, run.shift);
-      length += run.length;
-      // The sender gets the error, unless the client has gone by then.
-      run.deflated.catch(() => undefined);
-      if (ahead.push(run.deflated) === STREAMS_MAX) yield ahead.shift()!;
+    for (const piece of this.#piecesOf(form, list)) {
+      checksum = joinCrc32(checksum, piece.checksum, piece.shift);
+      length += piece.length;
+      ahead.push(piece.deflated);
+      if (piece.deflated instanceof Promise) pending++;
+      while (pending === STREAMS_MAX || ahead.length === AHEAD_MAX) {
+        if (ahead[0] instanceof Promise) pending--;
+        yield ahead.shift()!;
+      }
     }
     yield* ahead;
     yield gzipTail(checksum, length);
   }
 
-  *#runsOf(form: string, { head, items, tail, encode }: EncodedList): Generator<Run> {
-    yield deflateRun([head], 0);
-    for (let at = 0; at < items.length; ) {
-      const runs = this.#of(form);
-      let run = findRun(runs, items, at);
-      if (run === undefined) {
-        const end = endOfNewRun(runs, items, at);
-        run = deflateRun([...encode(at, end)], end - at);
-        for (let i = at; i < end; i++) runs.set(items[i]!, run);
-        run.deflated.then(this.#count, this.#drop);
-      }
-      at += run.count;
-      yield run;
+  *#piecesOf(form: string, list: EncodedList): Generator<Piece> {
+    yield pieceOf([list.head]);
+    for (let at = 0; at < list.items.length; ) {
+      const run = this.#find(form, list.items, at) ?? this.#add(form, list, at);
+      run.usedMs = this.#clock.now();
+      this.#byUse.delete(run);
+      this.#byUse.set(run, undefined);
+      at += run.serials.length;
+      yield run.piece;
     }
-    yield deflateRun([tail], 0);
+    yield pieceOf([list.tail]);
   }
 
-  #of(form: string): Runs {
-    if (!this.#isExpiring) this.#clock.setTimer(TTL_MS, this.#expire);
-    this.#isExpiring = true;
-    if (!this.#forms.has(form)) this.#forms.set(form, new WeakMap());
-    return this.#forms.get(form)!;
+  /** The run that holds just the objects from `at` on. */
+  #find(form: string, items: readonly StoredObject[], at: number): Run | undefined {
+    const run = this.#forms.get(form)?.get(items[at]!.serial);
+    return run?.serials.every((serial, i) => items[at + i]?.serial === serial) ? run : undefined;
   }
 
-  readonly #count = ({ length }: Buffer): void => {
-    this.#bytes += length;
-    if (this.#bytes > BYTES_MAX) this.#drop();
-  };
-
-  readonly #expire = (): void => {
-    this.#isExpiring = false;
-    this.#drop();
-  };
-
-  readonly #drop = (): void => {
-    this.#forms.clear();
-    this.#bytes = 0;
-  };
-}
-
-/** The run that holds just the objects from `at` on. Lists are sorted, so these are in the same order. */
-function findRun(runs: Runs, items: readonly StoredObject[], at: number): Run | undefined {
-  const run = runs.get(items[at]!);
-  if (run === undefined || at + run.count > items.length) return undefined;
-  for (let i = at + 1; i < at + run.count; i++) if (runs.get(items[i]!) !== run) return undefined;
-  return run;
-}
-
-/** A new run ends when it is full, or where a known one begins. */
-function endOfNewRun(runs: Runs, items: readonly StoredObject[], at: number): number {
-  let bytes = items[at]!.bytes;
-  let end = at + 1;
-  for (; end < items.length; end++) {
-    bytes += items[end]!.bytes;
-    const beginsOther = runs.get(items[end]!) !== runs.get(items[end - 1]!);
-    if (bytes > RUN_BYTES_MAX || (beginsOther && findRun(runs, items, end))) break;
+  /** A new run ends when it is full, or before a known one that it has no room for: so runs stay large. */
+  #add(form: string, { items, encode }: EncodedList, at: number): Run {
+    let objectBytes = items[at]!.bytes;
+    let end = at + 1;
+    for (; end < items.length; end++) {
+      const { bytes } = items[end]!;
+      if (objectBytes + (this.#find(form, items, end)?.objectBytes ?? bytes) > RUN_BYTES_MAX) break;
+      objectBytes += bytes;
+    }
+    const serials = items.slice(at, end).map(({ serial }) => serial);
+    const piece = pieceOf([...encode(at, end)]);
+    const run = { form, serials, objectBytes, piece, countedBytes: 0, usedMs: 0 };
+    const replaced = this.#forms.get(form)?.get(serials[0]!);
+    if (replaced) this.#drop(replaced);
+    this.#forms.set(form, (this.#forms.get(form) ?? new Map<number, Run>()).set(serials[0]!, run));
+    Promise.resolve(piece.deflated).then(
+      ({ length }) => this.#count(run, length),
+      () => this.#drop(run),
+    );
+    this.#sweepLater();
+    return run;
   }
-  return end;
+
+  #count(run: Run, deflatedBytes: number): void {
+    if (!this.#byUse.has(run)) return;
+    run.countedBytes = deflatedBytes + HEAP_BYTES.ofRun + HEAP_BYTES.ofObject * run.serials.length;
+    this.#bytes += run.countedBytes;
+    while (this.#bytes > this.#bytesMax) this.#drop(this.#byUse.shift()![0]);
+  }
+
+  #drop(run: Run): void {
+    const runs = this.#forms.get(run.form);
+    if (runs?.get(run.serials[0]!) !== run) return;
+    runs.delete(run.serials[0]!);
+    if (runs.size === 0) this.#forms.delete(run.form);
+    this.#byUse.delete(run);
+    this.#bytes -= run.countedBytes;
+  }
+
+  #sweepLater(): void {
+    if (!this.#isSweeping) this.#clock.setTimer(SWEEP_MS, this.#sweep);
+    this.#isSweeping = true;
+  }
+
+  readonly #sweep = (): void => {
+    this.#isSweeping = false;
+    const sinceMs = this.#clock.now() - TTL_MS;
+    for (const run of this.#byUse.keys()) {
+      if (run.usedMs > sinceMs) break;
+      // By `shift`, whose iterator would otherwise retain the dropped runs.
+      this.#drop(this.#byUse.shift()![0]);
+    }
+    if (this.#byUse.size > 0) this.#sweepLater();
+  };
 }
 
 /** Releases `chunks`. */
-function deflateRun(chunks: readonly Buffer[], count: number): Run {
+function pieceOf(chunks: readonly Buffer[]): Piece {
   const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
   const deflated = deflatePiece(bytes).then((result) => {
     giveBlocks(chunks);
-    return runPool.copy(result);
+    piece.deflated = runPool.copy(result);
+    return piece.deflated;
   });
-  return {
-    count,
-    length: bytes.length,
-    checksum: zlib.crc32(bytes),
-    shift: crc32Shift(bytes.length),
-    deflated,
-  };
+  // The sender gets the error, unless the client has gone by then.
+  deflated.catch(() => undefined);
+  const { length } = bytes;
+  const piece: Piece = { length, checksum: zlib.crc32(bytes), shift: crc32Shift(length), deflated };
+  return piece;
 }
