@@ -3,7 +3,7 @@
  * are read before that.
  */
 import type { Server } from "node:https";
-import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
+import { type DetailedPeerCertificate, TLSSocket } from "node:tls";
 
 /** For all connections of `server`: `getPeerCertificate` has the whole chain. */
 export function keepChains(server: Server): void {
@@ -19,7 +19,8 @@ export function keepChains(server: Server): void {
       // A certificate signed directly by a CA is still available later, to the first caller.
       const isLasting = issuer !== undefined && issuer.issuerCertificate !== issuer;
       socket.getPeerCertificate = () => {
-        if (!isLasting) Reflect.deleteProperty(socket, "getPeerCertificate");
+        // Deleting the property would turn the socket into a hash table, which slows every read and write.
+        if (!isLasting) socket.getPeerCertificate = TLSSocket.prototype.getPeerCertificate;
         return shown;
       };
     });
