@@ -1,0 +1,53 @@
+import { ManualClock } from "@quorate/base";
+import type { RequestStream } from "@quorate/http2";
+import test from "ava";
+import { batchLeaseRenewals } from "../src/connection/lease-batches.ts";
+
+const leaseIn = (namespace: string) => `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/n`;
+
+/** Twenty kubelets whose last renewals were ten seconds ago. */
+function cluster() {
+  const clock = new ManualClock();
+  const served: number[] = [];
+  const sockets = Array.from({ length: 21 }, () => ({}));
+  const serve = batchLeaseRenewals(({ socket }) => served.push(sockets.indexOf(socket)), clock);
+  const send = (node: number, url = leaseIn("kube-node-lease"), method = "PUT") =>
+    serve({ method, url, socket: sockets[node] } as RequestStream);
+  for (let node = 0; node < 20; node++) send(node);
+  clock.advance(10_000);
+  served.length = 0;
+  return { clock, served, send };
+}
+
+test("frequent renewals are served together, 25 ms after the first that waited", (t) => {
+  const { clock, served, send } = cluster();
+  for (const node of [0, 1, 2]) {
+    send(node);
+    clock.advance(12);
+  }
+  t.deepEqual(served, [0]);
+  clock.advance(1);
+  t.deepEqual([served, clock.pendingTimers()], [[0, 1, 2], 0]);
+});
+
+test("a full batch does not wait", (t) => {
+  const { clock, served, send } = cluster();
+  for (let node = 0; node <= 16; node++) send(node);
+  t.deepEqual([served.length, clock.pendingTimers()], [17, 0]);
+});
+
+test("the renewals of a small cluster do not wait", (t) => {
+  const { clock, served, send } = cluster();
+  send(0);
+  clock.advance(25);
+  send(1);
+  t.deepEqual(served, [0, 1]);
+});
+
+test("retries, new connections, leader elections and reads pass a waiting batch", (t) => {
+  const { served, send } = cluster();
+  for (const node of [0, 1, 0, 20]) send(node);
+  send(2, leaseIn("kube-system"));
+  send(3, leaseIn("kube-node-lease"), "GET");
+  t.deepEqual(served, [0, 0, 20, 2, 3]);
+});
