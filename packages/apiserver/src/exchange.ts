@@ -41,7 +41,7 @@ export class Exchange {
   readonly request: RequestStream;
   readonly method: string;
   readonly headers: IncomingHttpHeaders;
-  readonly pacer = new Pacer();
+  #pacer: Pacer | undefined;
 
   // Set by the request info filter, the deadline filter and the dispatcher.
   /** Percent-decoded. */
@@ -104,6 +104,11 @@ export class Exchange {
     this.responder = request;
     this.method = request.method;
     this.headers = request.headers;
+  }
+
+  get pacer(): Pacer {
+    this.#pacer ??= new Pacer();
+    return this.#pacer;
   }
 
   get hasResponded(): boolean {

@@ -9,6 +9,7 @@
  *   GET    /healthz                                    not a resource request; verb get, path /healthz
  */
 import type { AccessAttributes } from "@quorate/auth";
+import { BoundedCache } from "@quorate/base";
 import { badRequest, checkPathSegment, parseFieldSelector } from "@quorate/object";
 import type { RequestQuery } from "./request-query.ts";
 
@@ -55,7 +56,7 @@ export function hasApiRoot({ path, apiPrefix, group, version }: RequestInfo): bo
 
 /** `path` is decoded, `method` upper case. */
 export function parseRequestInfo(method: string, path: string, query: RequestQuery): RequestInfo {
-  const parts = splitPath(path);
+  const parts = query.isTrue("watch") ? splitWatchedPath(path) : splitPath(path);
   const apiPrefix = parts[0]!;
   const isGrouped = apiPrefix === "apis";
   if (parts.length < (isGrouped ? 4 : 3) || (!isGrouped && apiPrefix !== "api")) {
@@ -127,6 +128,22 @@ function selectedName(query: RequestQuery): string {
   } catch {
     return "";
   }
+}
+
+/** Bound: open watches keep the segments of their paths, and a hundred thousand have few different ones. */
+const watchedPaths = new BoundedCache<string, readonly string[]>(4_096);
+const WATCHED_PATH_LENGTH_MAX = 256;
+
+function splitWatchedPath(path: string): readonly string[] {
+  if (path.length > WATCHED_PATH_LENGTH_MAX) return splitPath(path);
+  let parts = watchedPaths.get(path);
+  if (parts === undefined) {
+    // The path is a slice of the URL, and would retain a query of any length.
+    const copy = structuredClone(path);
+    parts = splitPath(copy);
+    watchedPaths.set(copy, parts);
+  }
+  return parts;
 }
 
 function splitPath(path: string): string[] {

@@ -62,6 +62,7 @@ export class RequestQuery {
   integer(name: string): number | undefined {
     const value = this.#values?.get(name);
     if (value === null || value === undefined) return undefined;
+    if (/^[0-9]{1,15}$/.test(value)) return Number(value);
     // Compat: kube-apiserver rejects an empty value too, as Go's strconv does.
     if (!/^[+-]?[0-9]+$/.test(value)) throw badRequest(integerError(value, "invalid syntax"));
     // Converting a million digits takes a long time, and no int64 has twenty.

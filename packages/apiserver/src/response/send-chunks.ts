@@ -7,9 +7,12 @@ import { constants, createGzip, type Gzip } from "node:zlib";
 import { guardStream, untilDrained } from "@quorate/base";
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
-import { bulkLane } from "./bulk-lane.ts";
+import { bulkLane, PIECE_BYTES_MAX } from "./bulk-lane.ts";
 import { canJoinGzip } from "./gzip-frame.ts";
 import { untilReady } from "./slow-client.ts";
+
+/** A body of this size, such as a node's pods, is joined and sent in one turn, and so in one write. */
+const SHORT_BYTES_MAX = 2 * PIECE_BYTES_MAX;
 
 /** A piece of a body, or the promise of one that is made in another thread. */
 export type Chunk = Buffer | Promise<Buffer>;
@@ -38,9 +41,10 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
     sink.end();
     return;
   }
-  if (body.gzip && body.gzipChunks && canJoinGzip) return pump(exchange, body.gzipChunks(), sink, sink);
+  if (body.gzip && body.gzipChunks && canJoinGzip)
+    return pump(exchange, { chunks: body.gzipChunks() }, sink, sink);
   const target = body.gzip ? gzipInto(sink) : sink;
-  await pump(exchange, body.chunks, target, sink);
+  await pump(exchange, body, target, sink);
 }
 
 /** Whether the client accepts gzip for a body of this size. */
@@ -52,13 +56,15 @@ export function takesGzip(exchange: Exchange, bytes: number, thresholdBytes: num
 
 async function pump(
   exchange: Exchange,
-  chunks: Iterable<Chunk>,
+  { chunks, length = Number.POSITIVE_INFINITY }: Pick<ChunkedBody, "chunks" | "length">,
   target: ResponseSink | Gzip,
   sink: ResponseSink,
 ): Promise<void> {
+  const isShort = length <= SHORT_BYTES_MAX;
+  if (isShort) await bulkLane.next(length);
   for (const next of chunks) {
     const chunk = next instanceof Promise ? await next : next;
-    await bulkLane.next(chunk.length);
+    if (!isShort) await bulkLane.next(chunk.length);
     if (sink.destroyed) return;
     exchange.bytesSent += chunk.length;
     if (!target.write(chunk, (error) => error ?? giveBlocks([chunk]))) {
@@ -79,5 +85,3 @@ function gzipInto(sink: ResponseSink): Gzip {
   sink.on("close", () => gzip.destroy());
   return gzip;
 }
-
-/** Resolves when `target` has drained, or the client has gone. */

@@ -3,8 +3,9 @@
  * form alone, so that it is made once for all watchers; only Table rows, which hold ages, are made for each.
  * A large object is not copied into a frame: its cached bytes are sent between a head and a tail.
  */
+import { BoundedCache, BytePool } from "@quorate/base";
 import { type GroupVersionKind, goJson, type JsonObject } from "@quorate/object";
-import type { StoredObject, WatchEvent, WatchEventType } from "@quorate/registry";
+import type { ByteSource, StoredObject, WatchEvent, WatchEventType } from "@quorate/registry";
 import {
   ENVELOPE_TAIL,
   encodeProtobuf,
@@ -19,6 +20,9 @@ import { PARTIAL, partialJson, type ResourceCodec } from "./resource-codec.ts";
 import { rowTable, type TableOptions } from "./table-chunks.ts";
 
 const STATUS: GroupVersionKind = { group: "", version: "v1", kind: "Status" };
+/** Bound: cached protobuf heads of one encoder and event type. */
+const HEADS_MAX = 256;
+const headPool = new BytePool();
 const END = Buffer.from("}\n");
 const HEADS: Readonly<Record<WatchEventType, Buffer>> = {
   ADDED: headOf("ADDED"),
@@ -79,12 +83,28 @@ function protobufFrames(codec: ResourceCodec, { form, metaVersion }: MediaType, 
   const messageOf = (object: StoredObject) =>
     form === "" ? codec.message(object) : codec.partialMessage(object);
   const whole: Encode = (type, object) => encodeWatchFrame(type, kind, messageOf(object));
-  const sourceOf = (object: StoredObject) => codec.listedMessage(object, form !== "");
-  const head: Encode = (type, object) => watchFrameHead(type, kind, sourceOf(object));
+  const headFor = protobufHeads(kind);
   return (event, parts) => {
-    const { object } = event;
+    const { type, object } = event;
     if (object.bytes < LARGE_EVENT_BYTES) parts.push(event.frame(key, whole));
-    else parts.push(event.frame(key, head), sourceOf(object), ENVELOPE_TAIL);
+    else {
+      const message = codec.listedMessage(object, form !== "");
+      parts.push(headFor(type, message), message, ENVELOPE_TAIL);
+    }
+  };
+}
+
+/** A head depends only on the event's type and the message's length, of which a workload has few. */
+function protobufHeads(kind: GroupVersionKind): (type: WatchEventType, message: ByteSource) => Buffer {
+  const byType: { [Type in WatchEventType]?: BoundedCache<number, Buffer> } = {};
+  return (type, message) => {
+    byType[type] ??= new BoundedCache(HEADS_MAX);
+    let head = byType[type].get(message.length);
+    if (head === undefined) {
+      head = headPool.copy(watchFrameHead(type, kind, message));
+      byType[type].set(message.length, head);
+    }
+    return head;
   };
 }
 
