@@ -103,6 +103,7 @@ test("beyond the limit, the least recently used runs are dropped", async (t) => 
   const [a, b, c] = [objectOf(100), objectOf(100), objectOf(100)];
   const runOf = async (object: StoredObject) => (await send(cache, [object])).chunks[2];
   const [ofA, ofB] = [await runOf(a), await runOf(b), await runOf(a), await runOf(c)];
+  t.is(ofA!.buffer.byteLength, ofA!.length, "a run retains no more than it counts");
   t.is(await runOf(a), ofA);
   t.not(await runOf(b), ofB);
 });

@@ -7,7 +7,7 @@
  * name their objects by serial number: a WeakMap of all pods would lengthen the garbage collector's pauses.
  */
 import zlib from "node:zlib";
-import { BytePool, type Clock, QueueMap } from "@quorate/base";
+import { type Clock, QueueMap } from "@quorate/base";
 import { giveBlocks } from "@quorate/http2";
 import type { StoredObject } from "@quorate/registry";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
@@ -24,9 +24,6 @@ const HEAP_BYTES = { ofRun: 512, ofObject: 8 } as const;
 const AHEAD_MAX = 128;
 /** Of the objects in a run. With what separates them, most runs fit one pooled block. */
 const RUN_BYTES_MAX = 112 << 10;
-
-/** In Node's pool a run would keep a slab of short-lived buffers. */
-const runPool = new BytePool();
 
 /** A list in which an item's bytes depend on nothing but its object. */
 export interface EncodedList {
@@ -171,7 +168,8 @@ function pieceOf(chunks: readonly Buffer[]): Piece {
   const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
   const deflated = deflatePiece(bytes).then((result) => {
     giveBlocks(chunks);
-    piece.deflated = runPool.copy(result);
+    // Bound: memory of its own, since runs are dropped one by one and any of them would retain a slab.
+    piece.deflated = Buffer.alloc(result.length, result);
     return piece.deflated;
   });
   // The sender gets the error, unless the client has gone by then.

@@ -3,7 +3,7 @@
  * form alone, so that it is made once for all watchers; only Table rows, which hold ages, are made for each.
  * A large object is not copied into a frame: its cached bytes are sent between a head and a tail.
  */
-import { BoundedCache, BytePool } from "@quorate/base";
+import { BoundedCache } from "@quorate/base";
 import { type GroupVersionKind, goJson, type JsonObject } from "@quorate/object";
 import type { ByteSource, StoredObject, WatchEvent, WatchEventType } from "@quorate/registry";
 import {
@@ -22,7 +22,6 @@ import { rowTable, type TableOptions } from "./table-chunks.ts";
 const STATUS: GroupVersionKind = { group: "", version: "v1", kind: "Status" };
 /** Bound: cached protobuf heads of one encoder and event type. */
 const HEADS_MAX = 256;
-const headPool = new BytePool();
 const END = Buffer.from("}\n");
 const HEADS: Readonly<Record<WatchEventType, Buffer>> = {
   ADDED: headOf("ADDED"),
@@ -101,7 +100,9 @@ function protobufHeads(kind: GroupVersionKind): (type: WatchEventType, message: 
     byType[type] ??= new BoundedCache(HEADS_MAX);
     let head = byType[type].get(message.length);
     if (head === undefined) {
-      head = headPool.copy(watchFrameHead(type, kind, message));
+      const pooled = watchFrameHead(type, kind, message);
+      // A copy that retains no slab of Node's pool.
+      head = Buffer.alloc(pooled.length, pooled);
       byType[type].set(message.length, head);
     }
     return head;
