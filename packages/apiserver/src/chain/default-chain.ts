@@ -27,6 +27,7 @@ import { GoawayFilter } from "./goaway-filter.ts";
 import { HandlerChain } from "./handler-chain.ts";
 import { ImpersonationFilter } from "./impersonation-filter.ts";
 import type { InFlightFilter } from "./in-flight-filter.ts";
+import { LeaseBatchFilter } from "./lease-batch-filter.ts";
 import { MaxInFlightFilter } from "./max-in-flight-filter.ts";
 import { MetricsFilter } from "./metrics-filter.ts";
 import { PanicGuard } from "./panic-guard.ts";
@@ -82,6 +83,7 @@ export async function defaultChain(
     audit && new AuditFilter(audit, clock), // WithAudit
     new StaleCacheFilter(options.stores),
     new ImpersonationFilter(authorizer, options.schema.gates), // WithConstrainedImpersonation
+    new LeaseBatchFilter(clock),
     flows // WithPriorityAndFairness, or else WithMaxInFlightLimit
       ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
       : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),

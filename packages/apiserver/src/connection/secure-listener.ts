@@ -33,7 +33,6 @@ import { dropAlpnOffer } from "./drop-alpn-offer.ts";
 import { ExtraAcceptors } from "./extra-acceptors.ts";
 import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
-import { batchLeaseRenewals } from "./lease-batches.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import { ReconnectBurst } from "./reconnect-burst.ts";
 import type { ServingRules } from "./serving-rules.ts";
@@ -87,7 +86,7 @@ export class SecureListener {
     this.#rules = rules;
     this.#named = this.#namedOf(tls);
     const burst = new ReconnectBurst(handler);
-    this.#http2 = this.#http2Options(limits, batchLeaseRenewals(gatherRequests(burst.request)));
+    this.#http2 = this.#http2Options(limits, gatherRequests(burst.request));
     const serveHttp1 = (request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void => {
       noteHttp1Request(request.socket);
       if (!isEnding(request.socket)) handler(new Http1Request(request, response, isWaiting));

@@ -1,7 +1,8 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { ManualClock } from "@quorate/base";
-import type { RequestStream } from "@quorate/http2";
 import test from "ava";
-import { batchLeaseRenewals } from "../src/connection/lease-batches.ts";
+import { LeaseBatchFilter } from "../src/chain/lease-batch-filter.ts";
+import { Exchange } from "../src/exchange.ts";
 
 const leaseIn = (namespace: string) => `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/n`;
 
@@ -10,29 +11,37 @@ function cluster() {
   const clock = new ManualClock();
   const served: number[] = [];
   const sockets = Array.from({ length: 21 }, () => ({}));
-  const serve = batchLeaseRenewals(({ socket }) => served.push(sockets.indexOf(socket)), clock);
-  const send = (node: number, url = leaseIn("kube-node-lease"), method = "PUT") =>
-    serve({ method, url, socket: sockets[node] } as RequestStream);
+  const filter = new LeaseBatchFilter(clock);
+  const send = (node: number, path = leaseIn("kube-node-lease"), method = "PUT") => {
+    const exchange = new Exchange({ method, socket: sockets[node] } as never, clock);
+    exchange.path = path;
+    const waiting = filter.apply(exchange);
+    if (waiting) void waiting.then(() => served.push(node));
+    else served.push(node);
+  };
   for (let node = 0; node < 20; node++) send(node);
   clock.advance(10_000);
   served.length = 0;
   return { clock, served, send };
 }
 
-test("frequent renewals are served together, 25 ms after the first that waited", (t) => {
+test("frequent renewals are served together, 25 ms after the first that waited", async (t) => {
   const { clock, served, send } = cluster();
   for (const node of [0, 1, 2]) {
     send(node);
     clock.advance(12);
   }
+  await nextTurn();
   t.deepEqual(served, [0]);
   clock.advance(1);
+  await nextTurn();
   t.deepEqual([served, clock.pendingTimers()], [[0, 1, 2], 0]);
 });
 
-test("a full batch does not wait", (t) => {
+test("a full batch does not wait", async (t) => {
   const { clock, served, send } = cluster();
   for (let node = 0; node <= 16; node++) send(node);
+  await nextTurn();
   t.deepEqual([served.length, clock.pendingTimers()], [17, 0]);
 });
 

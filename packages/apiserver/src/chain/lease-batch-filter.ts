@@ -1,0 +1,62 @@
+/**
+ * Batches the node lease renewals of a large cluster. They are most of its requests, and arrive one by one:
+ * each would wake three threads, meet cold CPU caches, and have a log sync and a Raft round of its own. A
+ * kubelet allows a renewal ten seconds, and nothing waits for its response.
+ *
+ * Only periodic renewals wait, and only while others are frequent. So a small cluster, and a client that
+ * renews many leases over one connection or in a loop, are served at once.
+ */
+import type { Clock, Timer } from "@quorate/base";
+import type { Exchange } from "../exchange.ts";
+import { STAGE } from "../timing/stage-times.ts";
+import type { Filter } from "./filter.ts";
+
+const NODE_LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/";
+/** Bound: how long a renewal waits, and how many do. */
+const BATCH = { ms: 25, sizeMax: 16 } as const;
+/** Half of a kubelet's default period. */
+const PERIOD_MS_MIN = 5_000;
+
+interface Batch extends PromiseWithResolvers<void> {
+  readonly timer: Timer;
+  size: number;
+}
+
+/** Lets the renewals of a batch go on together. Their wait counts as time in a queue. */
+export class LeaseBatchFilter implements Filter {
+  readonly #clock: Clock;
+  /** By connection. */
+  readonly #renewedMs = new WeakMap<object, number>();
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #batch: Batch | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  apply({ method, path, request, timing }: Exchange): Promise<void> | undefined {
+    if (method !== "PUT" || !path.startsWith(NODE_LEASES)) return undefined;
+    const nowMs = this.#clock.now();
+    const isPeriodic = nowMs - (this.#renewedMs.get(request.socket) ?? nowMs) >= PERIOD_MS_MIN;
+    const isFrequent = nowMs - this.#lastMs < BATCH.ms;
+    this.#renewedMs.set(request.socket, nowMs);
+    this.#lastMs = nowMs;
+    if (!isPeriodic || !isFrequent) return undefined;
+    timing.enter(STAGE.queue);
+    const batch = this.#batch ?? this.#begin();
+    if (++batch.size === BATCH.sizeMax) this.#release();
+    return batch.promise;
+  }
+
+  #begin(): Batch {
+    const timer = this.#clock.setTimer(BATCH.ms, () => this.#release());
+    this.#batch = { ...Promise.withResolvers<void>(), timer, size: 0 };
+    return this.#batch;
+  }
+
+  #release(): void {
+    this.#batch?.timer.cancel();
+    this.#batch?.resolve();
+    this.#batch = undefined;
+  }
+}
