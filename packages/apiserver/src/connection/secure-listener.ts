@@ -34,6 +34,7 @@ import { ExtraAcceptors } from "./extra-acceptors.ts";
 import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
+import { paceClosing } from "./pace-closing.ts";
 import { ReconnectBurst } from "./reconnect-burst.ts";
 import type { ServingRules } from "./serving-rules.ts";
 import { StalledClients } from "./stalled-clients.ts";
@@ -136,6 +137,7 @@ export class SecureListener {
       if (socket.alpnProtocol === "h2") {
         const connection = new H2Connection(socket, this.#http2);
         readIntoPool(socket);
+        paceClosing(socket);
         this.#connections.add(connection);
         stalled.add(socket, () => connection.queuedBytes);
         return;
