@@ -11,7 +11,8 @@ import type { Socket } from "node:net";
 /** With its overhead this fits the buffer that every connection has. */
 const RECORD_BYTES = 16_000;
 const JOINED_BYTES_MAX = 64 << 10;
-const KEPT_BYTES_MAX = 96 << 20;
+/** V8 counts these buffers, and collects the whole heap for each 64 MB of them. */
+const KEPT_BYTES_MAX = 24 << 20;
 /** A connection that would write this much in single records within this time is busy. */
 const BUSY = { bytes: 1 << 20, ms: 5_000 } as const;
 
