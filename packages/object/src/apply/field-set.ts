@@ -129,7 +129,18 @@ export function isSubset(a: FieldSet, b: FieldSet | undefined): boolean {
 
 /** Whether both hold the same fields, in whatever order they are written. */
 export function areSameFields(a: FieldSet, b: FieldSet): boolean {
-  return isSubset(a, b) && isSubset(b, a);
+  if (a === b) return true;
+  let children = 0;
+  for (const key in a) {
+    if (key === SELF) continue;
+    const other = b[key];
+    if (other === undefined || !areSameFields(a[key]!, other)) return false;
+    children++;
+  }
+  // Without children, a node is a member with and without the marker.
+  if (children > 0 && (a[SELF] === undefined) !== (b[SELF] === undefined)) return false;
+  for (const key in b) if (key !== SELF) children--;
+  return children === 0;
 }
 
 /** Whether the field at a path of elements is in the set. */
