@@ -30,6 +30,16 @@ export function takeBlock(bytes: number, bytesMax = BLOCK_BYTES_MAX): Buffer {
   return fresh;
 }
 
+/** A copy of all parts, in a pooled block if they fit one. */
+export function joinInBlock(parts: readonly Buffer[]): Buffer {
+  const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+  if (bytes > WRITE_BYTES_MAX) return Buffer.concat(parts, bytes);
+  const block = takeBlock(bytes, WRITE_BYTES_MAX);
+  let at = 0;
+  for (const part of parts) at += part.copy(block, at);
+  return block.subarray(0, bytes);
+}
+
 /** Returns blocks from `takeBlock`, or views of them, once unused; other buffers are ignored. */
 export function giveBlocks(blocks: readonly Buffer[]): void {
   for (const { buffer } of blocks) {

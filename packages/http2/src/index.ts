@@ -1,4 +1,4 @@
-export { BLOCK_BYTES_MAX, giveBlocks, takeBlock, WRITE_BYTES_MAX } from "./block-pool.ts";
+export { BLOCK_BYTES_MAX, giveBlocks, joinInBlock, takeBlock } from "./block-pool.ts";
 export { H2_ERROR } from "./frame.ts";
 export { H2Connection, type H2ConnectionOptions } from "./h2-connection.ts";
 export { H2Stream } from "./h2-stream.ts";

@@ -56,7 +56,8 @@ export function hasApiRoot({ path, apiPrefix, group, version }: RequestInfo): bo
 
 /** `path` is decoded, `method` upper case. */
 export function parseRequestInfo(method: string, path: string, query: RequestQuery): RequestInfo {
-  const parts = query.isTrue("watch") ? splitWatchedPath(path) : splitPath(path);
+  const isWatch = query.isTrue("watch");
+  const parts = isWatch ? splitWatchedPath(path) : splitPath(path);
   const apiPrefix = parts[0]!;
   const isGrouped = apiPrefix === "apis";
   if (parts.length < (isGrouped ? 4 : 3) || (!isGrouped && apiPrefix !== "api")) {
@@ -88,7 +89,7 @@ export function parseRequestInfo(method: string, path: string, query: RequestQue
   const rest = parts.length > at + 3 ? parts.slice(at + 3) : NO_REST;
 
   if (name === "" && verb === "get") {
-    verb = query.isTrue("watch") ? "watch" : "list";
+    verb = isWatch ? "watch" : "list";
     name = selectedName(query);
   } else if (name === "" && verb === "delete") verb = "deletecollection";
 

@@ -8,7 +8,7 @@
  */
 import zlib from "node:zlib";
 import { type Clock, QueueMap } from "@quorate/base";
-import { giveBlocks } from "@quorate/http2";
+import { giveBlocks, joinInBlock } from "@quorate/http2";
 import type { StoredObject } from "@quorate/registry";
 import { crc32Shift, joinCrc32 } from "./crc32-join.ts";
 import { deflatePiece, STREAMS_MAX } from "./deflate-piece.ts";
@@ -165,9 +165,10 @@ export class DeflatedItems {
 
 /** Releases `chunks`. */
 function pieceOf(chunks: readonly Buffer[]): Piece {
-  const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+  const bytes = chunks.length === 1 ? chunks[0]! : joinInBlock(chunks);
+  if (chunks.length > 1) giveBlocks(chunks);
   const deflated = deflatePiece(bytes).then((result) => {
-    giveBlocks(chunks);
+    giveBlocks([bytes]);
     // Bound: memory of its own, since runs are dropped one by one and any of them would retain a slab.
     piece.deflated = Buffer.alloc(result.length, result);
     return piece.deflated;

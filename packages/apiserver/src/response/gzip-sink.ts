@@ -5,7 +5,7 @@
  * are shared by all watchers, and deflating each for every watcher would cost more than sending it.
  */
 import zlib from "node:zlib";
-import { giveBlocks, type ResponseSink, takeBlock, WRITE_BYTES_MAX } from "@quorate/http2";
+import { giveBlocks, joinInBlock, type ResponseSink } from "@quorate/http2";
 import { deflatePiece } from "./deflate-piece.ts";
 import { GZIP_HEAD, gzipTail } from "./gzip-frame.ts";
 
@@ -29,16 +29,6 @@ function storedParts(bytes: Buffer): Buffer[] {
   }
   parts.push(SYNC_MARKER);
   return parts;
-}
-
-/** In a pooled block if they fit one: fresh buffers for a gigabyte of pods cost many full collections. */
-function joinInBlock(parts: readonly Buffer[]): Buffer {
-  const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-  if (bytes > WRITE_BYTES_MAX) return Buffer.concat(parts, bytes);
-  const block = takeBlock(bytes, WRITE_BYTES_MAX);
-  let at = 0;
-  for (const part of parts) at += part.copy(block, at);
-  return block.subarray(0, bytes);
 }
 
 /** Wraps the sink of a response. Bound: it asks its writer to wait while a write is being deflated. */
