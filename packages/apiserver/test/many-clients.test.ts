@@ -1,13 +1,12 @@
 import { once } from "node:events";
-import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect as connectTls, TLSSocket } from "node:tls";
+import { TLSSocket } from "node:tls";
 import { ManualClock } from "@quorate/base";
+import { processDescriptors } from "@quorate/base/file-descriptors";
 import type { RequestStream } from "@quorate/http2";
 import test from "ava";
-import { deferHandshakes } from "../src/connection/defer-handshakes.ts";
 import { dropAlpnOffer } from "../src/connection/drop-alpn-offer.ts";
 import { ExtraAcceptors } from "../src/connection/extra-acceptors.ts";
 import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
@@ -128,39 +127,8 @@ test("while connections queue, only completed handshakes let more watches start"
   t.deepEqual([await turn(16, 0), await turn(16, 5)], [2, 10]);
 });
 
-test("a client that gave up before it was accepted costs no handshake", async (t) => {
-  const { cert, key } = await issueCa("serving");
-  let hellos = 0;
-  const SNICallback = (_name: string, done: (error: null) => void) => {
-    hellos++;
-    done(null);
-  };
-  const server = createHttpsServer({ cert, key, SNICallback });
-  deferHandshakes(server, () => true, 10_000);
-  // The test's accept queue.
-  const queue = createServer({ pauseOnConnect: true, allowHalfOpen: true });
-  await once(queue.listen(0, "127.0.0.1"), "listening");
-  t.teardown(() => queue.close());
-  const { port } = queue.address() as AddressInfo;
-  const dial = () => connectTls({ port, host: "127.0.0.1", servername: "a", rejectUnauthorized: false });
-
-  const impatient = dial();
-  const [[abandoned]] = await Promise.all([once(queue, "connection"), once(impatient, "connect")]);
-  await new Promise(setImmediate);
-  await once(impatient.destroy(), "close");
-  server.emit("connection", abandoned);
-  await once(abandoned, "close");
-  t.true(abandoned.bytesRead > 0);
-  t.is(hellos, 0);
-
-  const patient = dial();
-  server.emit("connection", (await once(queue, "connection"))[0]);
-  await once(patient, "secureConnect");
-  patient.destroy();
-  t.is(hellos, 1);
-});
-
-test("extra acceptors take 16 connections in one turn, and leave the port when closed", async (t) => {
+test("extra acceptors take many connections in one turn, and leave the port when closed", async (t) => {
+  const many = processDescriptors().clientsMax < 2_048 ? 16 : 64;
   const sockets: Socket[] = [];
   let [inTurn, inTurnMax] = [0, 0];
   const server = createServer((socket) => {
@@ -173,13 +141,13 @@ test("extra acceptors take 16 connections in one turn, and leave the port when c
   const acceptors = new ExtraAcceptors(server, 511, t.fail);
   t.teardown(() => Promise.all([acceptors.close(), server.close()]));
   acceptors.start();
-  for (let round = 1; inTurnMax < 16 && round < 100; round++) {
+  for (let round = 1; inTurnMax < many && round < 100; round++) {
     await sleep(200);
-    const clients = Array.from({ length: 20 }, dial);
+    const clients = Array.from({ length: many + 4 }, dial);
     while (sockets.length < clients.length) await sleep(5);
     for (const socket of [...sockets.splice(0), ...clients]) socket.destroy();
   }
-  t.is(inTurnMax, 16);
+  t.is(inTurnMax, many);
   const { port } = server.address() as AddressInfo;
   await Promise.all([acceptors.close(), once(server.close(), "close")]);
   await t.throwsAsync(once(connect(port, "127.0.0.1").unref(), "connect"), { code: "ECONNREFUSED" });

@@ -7,8 +7,13 @@ import { type ChildProcess, type SendHandle, spawn } from "node:child_process";
 import cluster from "node:cluster";
 import { createServer, type Server } from "node:net";
 import { messageOf } from "@quorate/base";
+import { processDescriptors } from "@quorate/base/file-descriptors";
 
-const DUPLICATES = 15;
+/**
+ * Thousands of connections must be accepted faster than their handshakes start, or they queue in the kernel
+ * after all. A low limit of open files allows no such crowd, and has no descriptors to spare.
+ */
+const DUPLICATES = { few: 15, many: 63, manyFromClients: 2_048 } as const;
 const SEND_BACK = `process.on("message", (left, socket) => {
   const next = () => (left-- > 0 ? process.send("", socket, next) : process.disconnect());
   next();
@@ -49,7 +54,8 @@ export class ExtraAcceptors {
       this.#childEnded = new Promise((resolve) => this.#child!.on("error", () => {}).on("close", resolve));
       this.#child.on("close", (code, signal) => this.#ended(`it ended with ${signal ?? `code ${code}`}`));
       this.#child.on("message", (_, duplicate) => duplicate && this.#listenOn(duplicate));
-      this.#child.send(DUPLICATES, socket);
+      const mayBeMany = processDescriptors().clientsMax >= DUPLICATES.manyFromClients;
+      this.#child.send(mayBeMany ? DUPLICATES.many : DUPLICATES.few, socket);
     } catch (error) {
       if (this.#child) this.#child.kill();
       else this.#ended(messageOf(error));

@@ -51,7 +51,7 @@ export class ReconnectBurst {
     this.#clock = clock;
   }
 
-  /** The listener has accepted a connection. */
+  /** The listener has accepted a connection, or taken one from its own queue. */
   accepted(): void {
     this.#accepted++;
     this.#schedule();

@@ -112,8 +112,11 @@ export class SecureListener {
     );
     this.#server = server;
     this.#acceptors = new ExtraAcceptors(server, BACKLOG, warn);
-    const isCrowded = () => this.#sockets.size >= limits.largeReadBuffersMax;
-    deferHandshakes(server, isCrowded, limits.handshakeTimeoutMs);
+    deferHandshakes(server, {
+      timeoutMs: limits.handshakeTimeoutMs,
+      isCrowded: () => this.#sockets.size >= limits.largeReadBuffersMax,
+      queued: () => burst.accepted(),
+    });
     keepChains(server);
     trustIntermediates(server);
     server.on("checkContinue", (request, response) => serveHttp1(request, response, true));
