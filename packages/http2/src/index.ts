@@ -5,6 +5,7 @@ export { H2Stream } from "./h2-stream.ts";
 export { HeaderBlock } from "./header-block.ts";
 export { CompressionError, type HeaderField, HpackDecoder } from "./hpack-decoder.ts";
 export { decodeHuffman } from "./huffman.ts";
+export { flushConnections } from "./outbox.ts";
 export { readInto, readIntoPool } from "./read-into.ts";
 export { Http1Request } from "./request/http1-request.ts";
 export { Http1Upgrade, isUpgrade } from "./request/http1-upgrade.ts";

@@ -13,13 +13,26 @@ import { TlsWriteSize } from "./tls-write-size.ts";
 const SOCKET_BYTES_MAX = 1024 * 1024;
 const CLOGGED_BYTES = 4 * 1024 * 1024;
 
+/** The outboxes of this thread that have frames to send. */
+let due: Outbox[] = [];
+
+/**
+ * Sends what all connections have buffered. It is scheduled by itself, but for frames that a `setImmediate`
+ * callback writes only in the next turn of the event loop.
+ */
+export function flushConnections(): void {
+  const outboxes = due;
+  due = [];
+  for (const outbox of outboxes) outbox.flushDue();
+}
+
 /** The output buffer of one connection. */
 export class Outbox {
   /** Write frames here, then call `flushSoon`. */
   readonly frames = new FrameWriter();
   readonly #socket: Socket;
   readonly #writeSize: TlsWriteSize;
-  #isScheduled = false;
+  #isDue = false;
   #isFull = false;
   #isClogged = false;
   /** The number of reasons for which reading from the client is paused. */
@@ -44,9 +57,15 @@ export class Outbox {
 
   /** Flushes after the responses that become ready in this event loop turn. */
   flushSoon(): void {
-    if (this.#isScheduled) return;
-    this.#isScheduled = true;
-    setImmediate(this.#onTurnEnd);
+    if (this.#isDue) return;
+    this.#isDue = true;
+    if (due.push(this) === 1) setImmediate(flushConnections);
+  }
+
+  /** The flush that `flushSoon` has asked for. */
+  flushDue(): void {
+    this.#isDue = false;
+    this.flush();
   }
 
   /** Called after each piece of data. */
@@ -92,9 +111,4 @@ export class Outbox {
   #readOn(): void {
     if (--this.#pauses === 0) this.#socket.resume();
   }
-
-  readonly #onTurnEnd = (): void => {
-    this.#isScheduled = false;
-    this.flush();
-  };
 }
