@@ -1,6 +1,6 @@
 /**
- * Pagination: reads one page of a list. Selectors may have to inspect every object of a large resource: that
- * runs in slices, on a snapshot, so that it does not block the event loop.
+ * Pagination: reads one page of a list. It may have to visit every object of a large resource: that runs in
+ * slices, on a snapshot, so that it does not block the event loop.
  */
 import { encodeContinue } from "@quorate/object";
 import type { CachedObject } from "./cache/cached-object.ts";
@@ -9,7 +9,7 @@ import type { ListResult } from "./resource-store.ts";
 import type { Selection } from "./selection.ts";
 import { afterTimeSlice } from "./time-slice.ts";
 
-/** Bound: objects that a selector checks between two looks at the time slice. */
+/** Bound: objects that are visited between two looks at the time slice. */
 const SLICE_OBJECTS = 1_024;
 /**
  * Bound: objects that are converted, perhaps by a webhook, before it is known whether the page needs them.
@@ -41,15 +41,13 @@ export function listPrefix(selection: Selection): string {
 /** Throws a 500 where an object can't be read. */
 export async function readPage(view: ListView, selection: Selection): Promise<CachedPage> {
   const page = new Page(selection, view.limit);
-  if (!selection.selects) page.read(view.candidates ?? view.tree, view.start, Number.POSITIVE_INFINITY);
-  else if (!page.read(view.candidates ?? view.tree, view.start, SLICE_OBJECTS)) {
-    // Safety: the state may be the live one, which changes between the slices.
-    const { tree, candidates = tree } = snapshotOf(view);
-    do await afterTimeSlice();
-    while (!page.read(candidates, `${page.position}\0`, SLICE_OBJECTS));
-    return page.result(tree, view.revision);
-  }
-  return page.result(view.tree, view.revision);
+  if (page.read(view.candidates ?? view.tree, view.start, SLICE_OBJECTS))
+    return page.result(view.tree, view.revision);
+  // Safety: the state may be the live one, which changes between the slices.
+  const { tree, candidates = tree } = snapshotOf(view);
+  do await afterTimeSlice();
+  while (!page.read(candidates, `${page.position}\0`, SLICE_OBJECTS));
+  return page.result(tree, view.revision);
 }
 
 /** Converts objects to a version of a custom resource, keeping their order. */

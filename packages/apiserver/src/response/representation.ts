@@ -286,8 +286,11 @@ export class Representation {
 /** Whether so much of a list has to be converted to JSON that other requests must run in between. */
 function needsConverting(codec: ResourceCodec, { items }: ListResult): boolean {
   let bytes = 0;
-  for (const item of items) if (!codec.holdsJson(item)) bytes += item.bytes;
-  return bytes > CONVERTED_BYTES_MAX;
+  for (const item of items) {
+    if (!codec.holdsJson(item)) bytes += item.bytes;
+    if (bytes > CONVERTED_BYTES_MAX) return true;
+  }
+  return false;
 }
 
 /** Lists of the same form have the same bytes for the same object. */
