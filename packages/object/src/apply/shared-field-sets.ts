@@ -16,13 +16,16 @@ const SETS_MAX = 256;
 const LENGTH_MAX = 8_192;
 /** Bound: short sets. Each node's Lease has its own, which names the uid of the Node. */
 const SHORT = { setsMax: 8_192, lengthMax: 320 } as const;
-/** Sharing a set costs more than parsing it, so only one in this many cache misses does it. */
+/** Sharing a set costs more than parsing it, so of the first misses only one in this many does it. */
 const LEARNING_EVERY = 13;
+/** Bound: short sets that were missed last. An update has its set twice: in the request and as stored. */
+const MISSED_MAX = 128;
 const RECENT_MAX = 3;
 
 const longSets = new BoundedCache<string, JsonObject>(SETS_MAX);
 const shortSets = new BoundedCache<string, JsonObject>(SHORT.setsMax);
 const setsFor = ({ length }: string) => (length <= SHORT.lengthMax ? shortSets : longSets);
+const missedShortSets = new BoundedCache<string, true>(MISSED_MAX);
 const texts = new WeakMap<object, string>();
 let misses = 0;
 /** The newest first. */
@@ -35,8 +38,16 @@ export function parseFieldSet(text: string): JsonValue {
   const known = text.length > LENGTH_MAX ? undefined : sets.get(text);
   if (known !== undefined) return known;
   const fields = parseJson(text);
-  if (++misses % LEARNING_EVERY === 0 && isObject(fields) && shareFieldSet(fields)) sets.set(text, fields);
+  if (isWorthSharing(text) && isObject(fields) && shareFieldSet(fields)) sets.set(text, fields);
   return fields;
+}
+
+function isWorthSharing(missed: string): boolean {
+  if (missed.length <= SHORT.lengthMax) {
+    if (missedShortSets.delete(missed)) return true;
+    missedShortSets.set(missed, true);
+  }
+  return ++misses % LEARNING_EVERY === 0;
 }
 
 /** A shared set with the same fields, if a new object had them a moment ago: a ReplicaSet's pods do. */

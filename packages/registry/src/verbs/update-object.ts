@@ -296,11 +296,15 @@ function isSameMessage(
   const object = origin.object!;
   // Most changes show in the length, of which the envelope and the resourceVersion are a small part.
   if (Math.abs(stored.length - object.bytes) > ENVELOPE_BYTES_MAX) return false;
+  const was = object.message!;
+  // Most others, such as a Lease's renewal, show after the metadata. A stored value ends with its message.
+  const rest = afterMetadata(was);
+  if (!rest.equals(stored.subarray(stored.length - rest.length))) return false;
   const written = writer.unstoredObject(key, object.revision, stored);
   if (written.bytes !== object.bytes) return false;
-  const [next, was] = [written.message!, object.message!];
+  const next = written.message!;
   if (next.equals(was)) return true;
-  return afterMetadata(next).equals(afterMetadata(was)) && differOnlyInFieldTimes(written.decode(), current);
+  return afterMetadata(next).equals(rest) && differOnlyInFieldTimes(written.decode(), current);
 }
 
 function afterMetadata(message: Buffer): Buffer {
