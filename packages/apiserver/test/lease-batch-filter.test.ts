@@ -3,6 +3,8 @@ import { ManualClock } from "@quorate/base";
 import test from "ava";
 import { LeaseBatchFilter } from "../src/chain/lease-batch-filter.ts";
 import { Exchange } from "../src/exchange.ts";
+import { parseRequestInfo } from "../src/request/request-info.ts";
+import { RequestQuery } from "../src/request/request-query.ts";
 
 const leaseIn = (namespace: string) => `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/n`;
 
@@ -14,7 +16,7 @@ function cluster() {
   const filter = new LeaseBatchFilter(clock);
   const send = (node: number, path = leaseIn("kube-node-lease"), method = "PUT") => {
     const exchange = new Exchange({ method, socket: sockets[node] } as never, clock);
-    exchange.path = path;
+    exchange.info = parseRequestInfo(method, path, RequestQuery.empty);
     const waiting = filter.apply(exchange);
     if (waiting) void waiting.then(() => served.push(node));
     else served.push(node);
@@ -53,10 +55,11 @@ test("the renewals of a small cluster do not wait", (t) => {
   t.deepEqual(served, [0, 1]);
 });
 
-test("retries, new connections, leader elections and reads pass a waiting batch", (t) => {
+test("retries, new connections, leader elections and reads pass a waiting batch", async (t) => {
   const { served, send } = cluster();
   for (const node of [0, 1, 0, 20]) send(node);
   send(2, leaseIn("kube-system"));
   send(3, leaseIn("kube-node-lease"), "GET");
+  await nextTurn();
   t.deepEqual(served, [0, 0, 20, 2, 3]);
 });

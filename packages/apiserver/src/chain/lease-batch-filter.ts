@@ -8,10 +8,10 @@
  */
 import type { Clock, Timer } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
+import type { RequestInfo } from "../request/request-info.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
-const NODE_LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/";
 /** Bound: how long a renewal waits, and how many do. */
 const BATCH = { ms: 25, sizeMax: 16 } as const;
 /** Half of a kubelet's default period. */
@@ -20,6 +20,11 @@ const PERIOD_MS_MIN = 5_000;
 interface Batch extends PromiseWithResolvers<void> {
   readonly timer: Timer;
   size: number;
+}
+
+function isNodeLeaseRenewal({ verb, group, resource, namespace }: RequestInfo): boolean {
+  const isLease = resource === "leases" && group === "coordination.k8s.io";
+  return verb === "update" && isLease && namespace === "kube-node-lease";
 }
 
 /** Lets the renewals of a batch go on together. Their wait counts as time in a queue. */
@@ -34,8 +39,8 @@ export class LeaseBatchFilter implements Filter {
     this.#clock = clock;
   }
 
-  apply({ method, path, request, timing }: Exchange): Promise<void> | undefined {
-    if (method !== "PUT" || !path.startsWith(NODE_LEASES)) return undefined;
+  apply({ info, request, timing }: Exchange): Promise<void> | undefined {
+    if (!isNodeLeaseRenewal(info)) return undefined;
     const nowMs = this.#clock.now();
     const isPeriodic = nowMs - (this.#renewedMs.get(request.socket) ?? nowMs) >= PERIOD_MS_MIN;
     const isFrequent = nowMs - this.#lastMs < BATCH.ms;
