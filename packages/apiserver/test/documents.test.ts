@@ -140,7 +140,8 @@ async function define(
   const { verbs } = table;
   Object.defineProperty(table, "verbs", {
     get: () => {
-      built?.();
+      // The registry reads them too, at any time after a CRD has changed.
+      if (new Error().stack!.includes("resource-operations")) built?.();
       return verbs;
     },
   });
