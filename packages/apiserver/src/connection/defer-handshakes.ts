@@ -7,7 +7,7 @@
  * And it chooses whose handshake is next. client-go gives one 10 s. When thousands of kubelets reconnect, the
  * kernel's accept queue is that long: its oldest clients give up before or during their handshakes, and
  * return to its end. So connections queue here, and the newest goes first. Its client has time left, and a
- * liveness probe or kubectl does not wait for the kubelets.
+ * liveness probe or kubectl does not wait for the kubelets that came before it.
  */
 import type { Server } from "node:https";
 import type { Socket } from "node:net";
@@ -37,7 +37,7 @@ function hasGivenUp(socket: Socket): boolean {
 class HandshakeQueue {
   readonly #startTls: (socket: Socket) => void;
   readonly #options: HandshakeOptions;
-  /** The newest last. Bound: the budget of connections. */
+  /** The newest last. Bound: the budget of connections, which also ends a wait of over a minute. */
   #waiting: Socket[] = [];
   #acceptedInTurn = 0;
   #startedInTurn = 0;
