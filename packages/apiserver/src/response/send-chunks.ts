@@ -62,14 +62,18 @@ async function pump(
 ): Promise<void> {
   const isShort = length <= SHORT_BYTES_MAX;
   if (isShort) await bulkLane.next(length);
-  for (const next of chunks) {
-    const chunk = next instanceof Promise ? await next : next;
-    if (!isShort) await bulkLane.next(chunk.length);
-    if (sink.destroyed) return;
-    exchange.bytesSent += chunk.length;
-    if (!target.write(chunk, (error) => error ?? giveBlocks([chunk]))) {
-      await untilReady(exchange.ticket, untilDrained(target, sink));
+  try {
+    for (const next of chunks) {
+      const chunk = next instanceof Promise ? await next : next;
+      if (!isShort) await bulkLane.next(chunk.length, exchange.serial);
+      if (sink.destroyed) return;
+      exchange.bytesSent += chunk.length;
+      if (!target.write(chunk, (error) => error ?? giveBlocks([chunk]))) {
+        await untilReady(exchange.ticket, untilDrained(target, sink));
+      }
     }
+  } finally {
+    bulkLane.ended(exchange.serial);
   }
   if (!sink.destroyed) target.end();
 }
