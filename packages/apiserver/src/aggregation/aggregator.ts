@@ -62,8 +62,14 @@ export class Aggregator {
   }
 
   /** The aggregated API that serves the request; undefined if this server does. */
-  find({ isResource, group, version, path }: RequestInfo): RemoteApi | undefined {
-    if (this.services.isEmpty) return undefined;
+  find(info: RequestInfo): RemoteApi | undefined {
+    if (this.services.isEmpty || this.#findKnown(info) === undefined) return undefined;
+    // Informers are woken up to 10 ms late, and the client may just have changed the APIService.
+    this.services.pull();
+    return this.#findKnown(info);
+  }
+
+  #findKnown({ isResource, group, version, path }: RequestInfo): RemoteApi | undefined {
     if (isResource) return this.services.find(group, version);
     const [, listed, listedVersion] = DOCUMENT_PATH.exec(path) ?? [];
     if (listed !== undefined) return this.services.find(listed, listedVersion!);
