@@ -19,10 +19,12 @@ async function open(t: ExecutionContext, servers: number) {
     compactions++;
     return compact(request);
   };
-  const compactors = Array.from(
-    { length: servers },
-    () => new StoreCompactor({ kv, clock, log: () => {}, intervalMs: INTERVAL_MS }),
-  );
+  const compactors: StoreCompactor[] = [];
+  const start = async () => {
+    compactors.push(new StoreCompactor({ kv, clock, log: () => {}, intervalMs: INTERVAL_MS }));
+    await settle();
+  };
+  for (let i = 0; i < servers; i++) await start();
   t.teardown(async () => {
     for (const compactor of compactors) compactor.stop();
     await kv.close();
@@ -31,7 +33,7 @@ async function open(t: ExecutionContext, servers: number) {
     clock.advance(INTERVAL_MS);
     await settle();
   };
-  return { kv, turn, compactors, compactions: () => compactions };
+  return { kv, clock, turn, start, compactors, compactions: () => compactions };
 }
 
 test("a revision is kept for at least one interval, and not for more than two", async (t) => {
@@ -53,7 +55,7 @@ test("several servers compact once an interval between them", async (t) => {
     await kv.put({ key: Buffer.from("a"), value: Buffer.from(String(i)) });
     await turn();
   }
-  t.is(compactions(), 5);
+  t.is(compactions(), 6);
 });
 
 test("a server that stopped compacts no more", async (t) => {
@@ -63,7 +65,43 @@ test("a server that stopped compacts no more", async (t) => {
   await kv.put({ key: Buffer.from("a"), value: Buffer.from("1") });
   await turn();
   await turn();
+  t.is(compactions(), 1);
+});
+
+test("a server that restarts after every interval compacts what it found at its start", async (t) => {
+  const { kv, turn, start, compactors } = await open(t, 0);
+  const key = Buffer.from("a");
+  const put = async () => (await kv.put({ key, value: key })).header.revision;
+  for (let i = 0; i < 3; i++) {
+    const [replaced, found] = [await put(), await put()];
+    await start();
+    await put();
+    await turn();
+    await t.throwsAsync(kv.range({ key, revision: replaced }), { code: "COMPACTED" });
+    t.is((await kv.range({ key, revision: found })).count, 1);
+    compactors.at(-1)!.stop();
+  }
+});
+
+test("a server that starts between two turns of another adds no compaction", async (t) => {
+  const { kv, clock, start, compactions } = await open(t, 1);
+  for (let halves = 1; halves <= 8; halves++) {
+    await kv.put({ key: Buffer.from("a"), value: Buffer.from("1") });
+    clock.advance(INTERVAL_MS / 2);
+    await settle();
+    if (halves === 3) await start();
+    t.is(compactions(), Math.floor(halves / 2));
+  }
+});
+
+test("a server whose store does not respond at its start compacts after two intervals", async (t) => {
+  const { kv, turn, start, compactions } = await open(t, 0);
+  kv.range = () => Promise.reject(new CodedError("NO_LEADER", "etcdserver: no leader"));
+  await start();
+  await turn();
   t.is(compactions(), 0);
+  await turn();
+  t.is(compactions(), 1);
 });
 
 test("where nothing that grows is taken, history is compacted all the same", async (t) => {
@@ -75,6 +113,6 @@ test("where nothing that grows is taken, history is compacted all the same", asy
   };
   await turn();
   await turn();
-  t.is(compactions(), 1);
+  t.is(compactions(), 2);
   await t.throwsAsync(kv.range({ key: Buffer.from("a"), revision: written }), { code: "COMPACTED" });
 });

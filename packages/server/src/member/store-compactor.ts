@@ -3,6 +3,9 @@
  * oldest kept, so that a revision is kept between one and two intervals. All API servers of a store,
  * kube-apiservers too, coordinate through one key, whose version counts the intervals: the first to write it
  * compacts.
+ *
+ * Deviation: kube-apiserver learns the key's version and the revision in its first interval, and compacts
+ * after the second. A member reads both at its start, since its next start takes longer with more history.
  */
 
 import type { Log } from "@quorate/base";
@@ -32,7 +35,10 @@ export class StoreCompactor {
 
   constructor(options: StoreCompactorOptions) {
     this.#options = options;
-    this.#schedule();
+    // Without a response, the first turn learns the same.
+    void this.#observe()
+      .catch(() => {})
+      .finally(() => this.#schedule());
   }
 
   stop(): void {
@@ -69,10 +75,15 @@ export class StoreCompactor {
    */
   async #goOnWithoutNote(error: unknown): Promise<boolean> {
     if (!hasCode(error, "NO_SPACE")) throw error;
+    await this.#observe();
+    return true;
+  }
+
+  /** Records the round and the newest revision for the next turn. */
+  async #observe(): Promise<void> {
     const found = await this.#options.kv.range({ key: KEY });
     this.#revision = found.header.revision;
     this.#round = found.kvs[0]?.version ?? 0;
-    return true;
   }
 
   /** Whether this server compacts in this round; records the round and the newest revision for the next. */
