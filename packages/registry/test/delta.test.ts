@@ -84,3 +84,46 @@ test("another server's object stays whole where it is too large for a delta once
   for (let i = 0; i < 1_024; i++) cache.put("ns/c", 4 + i, later, 0);
   t.true(read("ns/a") === before[0] && read("ns/b") === before[1]);
 });
+
+/** A cache that is large beyond 100 objects, and values of 4 KB that end with `text`. */
+function configMapCache() {
+  const readForeign = foreignReader(schema, schema.findResource("", "v1", "configmaps")!);
+  const options = { prefix: "/registry/configmaps/", namespaced: true, readForeign, largeBytes: 400_000 };
+  const cache = new ResourceCache({ ...options, clock: new ManualClock() });
+  const random = seededRandom(7);
+  const noise = (length: number) => Array.from({ length }, () => random.int(36).toString(36)).join("");
+  const common = noise(4_000);
+  const storedOf = (text: string) => {
+    const data = { text: common.slice(text.length) + text };
+    return Buffer.from(JSON.stringify({ kind: "ConfigMap", apiVersion: "v1", metadata: {}, data }));
+  };
+  return { cache, noise, storedOf };
+}
+
+for (const filling of ["written", "loaded"])
+  test(`objects that were ${filling} before a cache was large become deltas with later writes`, (t) => {
+    const { cache, noise, storedOf } = configMapCache();
+    const texts = Array.from({ length: 400 }, () => noise(20));
+    const keys = texts.map((_, i) => `ns/${1_000 + i}`);
+    const loading = cache.beginLoading();
+    for (const [i, key] of keys.entries()) {
+      if (filling === "loaded") loading.add(key, 2 + i, storedOf(texts[i]!));
+      else cache.put(key, 2 + i, storedOf(texts[i]!), 0);
+    }
+    if (filling === "loaded") cache.install(loading, 500);
+    for (let i = 0; i < 100; i++) cache.put("other/a", 501 + i, storedOf(""), 0);
+    const objects = keys.slice(0, 100).map((key) => cache.tree.get(key)!);
+    t.true(objects.filter(({ holdsJson }) => holdsJson).length <= 2, "all but the bases");
+    for (const [i, object] of objects.entries()) t.true(object.json.includes(`${texts[i]}"`));
+  });
+
+test("a base that is barely similar enough does not serve all objects that load after it", (t) => {
+  const { cache, noise, storedOf } = configMapCache();
+  const loading = cache.beginLoading();
+  const template = noise(800);
+  for (let i = 0; i < 400; i++) loading.add(`ns/${1_000 + i}`, 2 + i, storedOf(i < 150 ? "" : template));
+  const baseAt = (i: number) => loading.tree.get(`ns/${1_000 + i}`)!.base!;
+  t.false(baseAt(150).includes(template));
+  t.true(baseAt(180).includes(template));
+  t.is(baseAt(399), baseAt(180));
+});

@@ -150,20 +150,24 @@ export class CachedObject implements StoredObject {
     return this.#base;
   }
 
-  /** Keeps the bytes as a delta against the first of `bases` that is similar enough, or else a copy. */
-  compress(encoder: DeltaEncoder, bases: readonly (Buffer | undefined)[]): void {
-    if (this.#foreign || this.#base) return;
+  /**
+   * Keeps the bytes as a delta against the first of `bases` that is similar enough, or else a copy. Returns
+   * the size of the new delta, or 0.
+   */
+  compress(encoder: DeltaEncoder, bases: readonly (Buffer | undefined)[]): number {
+    if (this.#foreign || this.#base) return 0;
     const bytes = this.#bytes;
     for (const base of bases) {
       const delta = base && encoder.encode(bytes, base);
       if (delta === undefined) continue;
       this.#held = delta;
       this.#base = base;
-      return;
+      return delta.heldBytes;
     }
     this.#base = Buffer.allocUnsafeSlow(bytes.length);
     this.#base.set(bytes);
     this.#held = this.#base;
+    return 0;
   }
 
   get key(): string {

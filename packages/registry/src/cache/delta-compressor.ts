@@ -1,7 +1,8 @@
 /**
  * Keeps the objects of a large watch cache as deltas against a neighbour in key order, which mostly comes
  * from the same template. A small cache keeps its objects whole, and so does a large one its newest, which
- * watchers are about to read and controllers to change.
+ * watchers are about to read and controllers to change. Those from before it was large follow, a few with
+ * each write.
  */
 import { BytePool } from "@quorate/base";
 import type { CachedObject } from "./cached-object.ts";
@@ -13,6 +14,13 @@ const LARGE_BYTES = 128 << 20;
 const NEWEST_OBJECTS = 1_024;
 /** Bound: how far from an object a base is looked for. */
 const NEIGHBOURS_MAX = 16;
+/** Bound: objects from before the cache was large that are compressed at a time. */
+const SWEEP = { objects: 64, everyWrites: 16 } as const;
+/**
+ * In key order, a base is given up once its deltas are this many times its size. One that is barely similar
+ * enough would otherwise serve all that follow, with deltas that are several times as large and as slow.
+ */
+const DELTAS_PER_BASE = 4;
 
 const hasBase = (object: CachedObject): boolean => object.base !== undefined;
 
@@ -39,6 +47,10 @@ export class DeltaCompressor {
   #encoder: DeltaEncoder | undefined;
   #scratch: ScratchPool | undefined;
   #lastBase: Buffer | undefined;
+  /** The base of the last object that was compressed in key order, and the bytes of its deltas. */
+  #run: { readonly base: Buffer; deltaBytes: number } | undefined;
+  /** Where objects from before the cache was large may begin; undefined once all are compressed. */
+  #unsweptKey: string | undefined = "";
 
   constructor(largeBytes = LARGE_BYTES) {
     this.#largeBytes = largeBytes;
@@ -51,26 +63,55 @@ export class DeltaCompressor {
     if (loadedBytes <= this.#largeBytes) return undefined;
     this.#scratch ??= new ScratchPool();
     const object = make(this.#scratch);
-    if (fitsDelta(object.bytes)) this.#compress(object, undefined);
+    this.#compressInOrder(object);
+    this.#unsweptKey = "";
     return object;
   }
 
   /** An object was written. `totalBytes`: of all in the tree. */
   written(object: CachedObject, tree: ObjectTree, totalBytes: number): void {
-    if (totalBytes <= this.#largeBytes || !fitsDelta(object.bytes)) return;
+    if (totalBytes <= this.#largeBytes) {
+      this.#unsweptKey = "";
+      return;
+    }
+    if (!fitsDelta(object.bytes)) return;
+    if (this.#writes % SWEEP.everyWrites === 0) this.#sweep(tree);
     const slot = this.#writes++ % NEWEST_OBJECTS;
     const oldest = this.#newest[slot];
     this.#newest[slot] = object;
     // Safety: another server's value has a new length once it has been read.
     if (oldest === undefined || !fitsDelta(oldest.bytes)) return;
     const { key } = oldest;
-    if (tree.get(key) === oldest) this.#compress(oldest, tree.findNear(key, NEIGHBOURS_MAX, hasBase)?.base);
+    if (tree.get(key) !== oldest) return;
+    const near = tree.findNear(key, NEIGHBOURS_MAX, hasBase)?.base;
+    oldest.compress(this.#deltaEncoder, [near, this.#lastBase === near ? undefined : this.#lastBase]);
+    this.#lastBase = oldest.base ?? this.#lastBase;
   }
 
-  #compress(object: CachedObject, near: Buffer | undefined): void {
+  get #deltaEncoder(): DeltaEncoder {
     this.#encoder ??= new DeltaEncoder();
-    const last = this.#lastBase === near ? undefined : this.#lastBase;
-    object.compress(this.#encoder, [near, last]);
-    this.#lastBase = object.base ?? this.#lastBase;
+    return this.#encoder;
+  }
+
+  #sweep(tree: ObjectTree): void {
+    const start = this.#unsweptKey;
+    if (start === undefined) return;
+    this.#unsweptKey = undefined;
+    let left: number = SWEEP.objects;
+    tree.visit(start, undefined, (key, object) => {
+      if (left-- > 0) this.#compressInOrder(object);
+      else this.#unsweptKey = key;
+      return left >= 0;
+    });
+  }
+
+  #compressInOrder(object: CachedObject): void {
+    if (hasBase(object) || !fitsDelta(object.bytes)) return;
+    const run = this.#run;
+    const isUsable = run !== undefined && run.deltaBytes < DELTAS_PER_BASE * run.base.length;
+    const deltaBytes = object.compress(this.#deltaEncoder, isUsable ? [run.base] : []);
+    const { base } = object;
+    if (run && base === run.base) run.deltaBytes += deltaBytes;
+    else if (base) this.#run = { base, deltaBytes };
   }
 }

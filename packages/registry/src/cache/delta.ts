@@ -50,6 +50,11 @@ export class Delta implements ByteSource {
     this.length = length;
   }
 
+  /** The memory that it takes, without its base. */
+  get heldBytes(): number {
+    return this.#instructions.length;
+  }
+
   copy(into: Buffer, start: number): number {
     const { length } = this;
     const end = program.write(this.#instructions, "latin1");
