@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { H2Connection, Http2Request } from "@quorate/http2";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { atTurnEnd } from "@quorate/base";
+import { H2Connection, Http2Request, type RequestStream } from "@quorate/http2";
 import test from "ava";
 import { gatherRequests } from "../src/connection/gather-requests.ts";
 import { DEFAULT_LIMITS } from "../src/limits.ts";
@@ -40,4 +42,38 @@ test("a response that needs no I/O is written in the turn of its request", async
   await once(client, "localSettings");
   await client.request({ ":path": "/" }).toArray();
   t.true((await written.promise) > 1_000);
+});
+
+function requestOf(method: string, url: string): RequestStream {
+  return { method, url, sink: { destroyed: false } } as unknown as RequestStream;
+}
+
+test.serial(
+  "the reads of a turn call the store before its writes start, and those in the same turn",
+  async (t) => {
+    const steps: string[] = [];
+    const serve = gatherRequests(async ({ url }) => {
+      steps.push(`start ${url}`);
+      await Promise.resolve();
+      atTurnEnd(() => steps.push(`store ${url}`));
+    });
+    serve(requestOf("PUT", "/a"));
+    serve(requestOf("GET", "/b"));
+    serve(requestOf("POST", "/c"));
+    await nextTurn();
+    t.deepEqual(steps, ["start /b", "store /b", "start /a", "start /c", "store /a", "store /c"]);
+  },
+);
+
+test.serial("a request that arrives while others are served has the next turn", async (t) => {
+  const served: unknown[] = [];
+  const serve = gatherRequests(({ url }) => {
+    if (served.push(url) < 3) serve(requestOf(url === "/read" ? "PUT" : "GET", `${url}/next`));
+  });
+  serve(requestOf("GET", "/read"));
+  serve(requestOf("PUT", "/write"));
+  await nextTurn();
+  t.deepEqual(served, ["/read", "/write"]);
+  await nextTurn();
+  t.deepEqual(served.slice(2), ["/write/next", "/read/next"]);
 });

@@ -22,4 +22,5 @@ export { StepScheduler } from "./step-scheduler.ts";
 export { finishSteps, type Steps } from "./steps.ts";
 export { textOfFile } from "./text-of-file.ts";
 export { trustIntermediates } from "./trust-intermediates.ts";
+export { atTurnEnd, endTurn } from "./turn-end.ts";
 export { untilDrained } from "./until-drained.ts";

@@ -4,7 +4,7 @@
  * barrier is sent after its reads have arrived, so it covers every write acknowledged before any of them.
  * The only member of a cluster mostly needs none: see `Kv.findLatestRevision`.
  */
-import { type Clock, hasCode } from "@quorate/base";
+import { atTurnEnd, type Clock, hasCode } from "@quorate/base";
 import { serviceUnavailable, tooLargeResourceVersion } from "@quorate/object";
 import type { ChangeFeed } from "./cache/change-feed.ts";
 import { statusOfKvError } from "./kv-status.ts";
@@ -74,7 +74,7 @@ export class CacheFreshness {
 
   #roundOfThisTurn(): Promise<number> {
     return new Promise((resolve, reject) => {
-      setImmediate(() => this.#round().then(resolve, reject));
+      atTurnEnd(() => this.#round().then(resolve, reject));
     });
   }
 

@@ -3,7 +3,7 @@
  * frame. When the carrier closes, in-flight calls and watches fail with UNAVAILABLE; a write may or may not
  * have happened.
  */
-import { CodedError, PassingMap } from "@quorate/base";
+import { atTurnEnd, CodedError, PassingMap } from "@quorate/base";
 import type {
   CallOptions,
   CompactRequest,
@@ -30,7 +30,7 @@ import type {
 import { ByteReader } from "../codec/byte-reader.ts";
 import type { ByteWriter } from "../codec/byte-writer.ts";
 import { pack, unpack } from "../control/control-codec.ts";
-import { type Scheduler, turnScheduler } from "../scheduler.ts";
+import type { Scheduler } from "../scheduler.ts";
 import type { FrameCarrier } from "./frame-carrier.ts";
 import { ACK_BYTES, FrameOutbox, METHODS, type Method, REQUEST, RESPONSE } from "./kv-protocol.ts";
 import {
@@ -61,6 +61,8 @@ interface PendingCall {
   readonly release: (() => void) | undefined;
 }
 
+const AT_TURN_END: Scheduler = { soon: atTurnEnd };
+
 /** Smaller responses are left to the garbage collector. */
 const RELEASED_BYTES_MIN = 64 * 1024;
 
@@ -89,7 +91,7 @@ export class PortKv implements Kv {
   #receivedBytes = 0;
   #ackedBytes = 0;
 
-  constructor(carrier: FrameCarrier, scheduler: Scheduler = turnScheduler, latest?: SharedRevision) {
+  constructor(carrier: FrameCarrier, scheduler: Scheduler = AT_TURN_END, latest?: SharedRevision) {
     this.#latest = latest;
     this.#carrier = carrier;
     this.#outbox = new FrameOutbox(carrier, scheduler);
