@@ -2,8 +2,10 @@ import { once } from "node:events";
 import { request as secureRequest } from "node:https";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
-import { seededRandom } from "@quorate/base";
+import { SystemClock, seededRandom, silent } from "@quorate/base";
 import anyTest, { type TestFn } from "ava";
+import { Aggregator } from "../src/aggregation/aggregator.ts";
+import { ApiServices } from "../src/aggregation/api-services.ts";
 import { identityHeaders } from "../src/aggregation/identity-headers.ts";
 import { RemoteServers } from "../src/index.ts";
 import { Backend } from "../src/proxy/backend.ts";
@@ -251,6 +253,31 @@ test.serial("a server that is away takes nobody else with it", async (t) => {
   t.is((await client.get(TOYS)).status, 200);
   t.is((await client.delete(`${API_SERVICES}/v1.${GROUP}`)).status, 200);
   t.is((await client.get(TOYS)).status, 404);
+});
+
+test("a deleted APIService routes no request, though its informer has not been woken yet", async (t) => {
+  const { stores, close } = await startTestServer();
+  t.teardown(close);
+  const store = stores.store("apiregistration.k8s.io", "apiservices");
+  const now = "2026-01-01T00:00:00Z";
+  const context = {
+    namespace: "",
+    subresource: "",
+    now,
+    userName: "",
+    userGroups: [],
+    dryRun: false,
+  } as const;
+  await store.create(apiService(`v1.${GROUP}`, 1500) as never, context);
+  const services = new ApiServices(stores, new SystemClock(), silent);
+  t.teardown(() => services.stop());
+  await services.ready();
+  const aggregator = new Aggregator({ services } as never);
+  const info = { isResource: true, group: GROUP, version: "v1", path: TOYS } as never;
+  t.is(aggregator.find(info)?.name, `v1.${GROUP}`);
+  await store.delete("", `v1.${GROUP}`, {}, context);
+  t.truthy(services.find(GROUP, "v1"));
+  t.is(aggregator.find(info), undefined);
 });
 
 test("keys and names that no header may have are escaped", (t) => {
