@@ -122,7 +122,7 @@ export class PodRunner {
     if (pod.metadata.deletionTimestamp !== undefined) void this.#end();
     for (const { run } of this.containers.values()) run?.changed();
     this.#timer.wake();
-    void this.#status.write();
+    void this.#status.reconcile(pod);
   }
 
   /** Whether a reset or a restore has put the pod back to an earlier state, which needs a new runner. */

@@ -32,6 +32,8 @@ export class StatusWriter {
   /** The pod as the last write stored it; absent while the outcome of a write is unknown. */
   #stored: KubernetesObject | undefined;
   #isDue = false;
+  /** Whether the stored status may differ from `#written`, and is to be put right. */
+  #isOverwritten = false;
   #turn: Promise<void> | undefined;
   #isStopped = false;
 
@@ -49,6 +51,15 @@ export class StatusWriter {
         this.#turn = undefined;
       });
     return this.#turn;
+  }
+
+  /**
+   * Like `write`, for a pod that a watch has delivered. kube-controller-manager marks the pods of a silent
+   * node as not ready, and relies on the kubelet to undo that.
+   */
+  reconcile({ metadata }: KubernetesObject): Promise<void> {
+    this.#isOverwritten ||= objectsIn(metadata, "managedFields").some(isMarkedNotReady);
+    return this.write();
   }
 
   /**
@@ -74,7 +85,9 @@ export class StatusWriter {
     while (this.#isDue && !this.#isStopped) {
       this.#isDue = false;
       const body = { metadata: { uid }, status: status(this.#written) };
-      if (jsonEqual(body.status, this.#written)) continue;
+      const wasOverwritten = this.#isOverwritten;
+      if (!wasOverwritten && jsonEqual(body.status, this.#written)) continue;
+      this.#isOverwritten = false;
       try {
         this.#stored = undefined;
         this.#stored = await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
@@ -84,6 +97,7 @@ export class StatusWriter {
         if (error instanceof ApiError && (error.code === 404 || error.code === 409)) return;
         log("debug", "a pod's status is not written yet", { path, why: messageOf(error) });
         this.#isDue = true;
+        this.#isOverwritten ||= wasOverwritten;
         await delay(PAUSE_MS, undefined, { ref: false });
       }
     }
@@ -101,8 +115,19 @@ function progressOf(status: unknown) {
   );
 }
 
-/** Whether an entry of `managedFields` says that a test has written container statuses by hand. */
+/** The fields of the status that an entry of `managedFields` owns. */
+function statusFieldsOf(entry: JsonObject): JsonObject {
+  return objectIn(objectIn(entry, "fieldsV1"), "f:status");
+}
+
+/** Whether the entry says that a test has written container statuses by hand. */
 function isForeignStatus(entry: JsonObject): boolean {
-  const fields = objectIn(objectIn(entry, "fieldsV1"), "f:status");
+  const fields = statusFieldsOf(entry);
   return stringIn(entry, "manager") !== "kubelet" && LISTS.some((list) => `f:${list}` in fields);
+}
+
+/** Whether the entry says that the node lifecycle controller has set the Ready condition. */
+function isMarkedNotReady(entry: JsonObject): boolean {
+  const ready = objectIn(objectIn(statusFieldsOf(entry), "f:conditions"), 'k:{"type":"Ready"}');
+  return stringIn(entry, "manager") === "kube-controller-manager" && "f:status" in ready;
 }
