@@ -1,5 +1,5 @@
 /** The Kubernetes API client of the commands, the testing API and simulated nodes. */
-export { ApiClient, type ApiEndpoint, STRATEGIC_PATCH } from "./api-client.ts";
+export { ApiClient, type ApiClientOptions, type ApiEndpoint, STRATEGIC_PATCH } from "./api-client.ts";
 export { ApiError } from "./api-error.ts";
 export { readPages } from "./pages.ts";
 export { linesOf, Reflector } from "./reflector.ts";

@@ -9,7 +9,7 @@ import { type KubernetesObject, stringIn } from "@quorate/object";
 import { findIsolation } from "./containers/container-root.ts";
 import { NodeHeartbeat } from "./node/node-heartbeat.ts";
 import { PodAddresses } from "./node/pod-addresses.ts";
-import { openApiClient } from "./open-api-client.ts";
+import { openHeartbeatClient, openNodeClient } from "./open-api-client.ts";
 import type { PodContext } from "./pods/pod-context.ts";
 import { PodRunner } from "./pods/pod-runner.ts";
 import { KubeletAuthorizer } from "./server/kubelet-authorizer.ts";
@@ -50,7 +50,7 @@ const LOOPBACK = "127.0.0.1";
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { name, log, folder, host = LOOPBACK, runsCommands = false, labels = {}, version } = options;
   await mkdir(folder, { recursive: true });
-  const api = openApiClient(options.api);
+  const api = openNodeClient(options.api);
   const context: PodContext = {
     api,
     log,
@@ -72,12 +72,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     find: (namespace, pod) => pods.find(namespace, pod),
   });
   const port = await server.listen();
-  const keeper = new NodeHeartbeat(api, { name, host, port, labels, version }, log);
+  const heartbeats = openHeartbeatClient(options.api);
+  const keeper = new NodeHeartbeat(heartbeats, { name, host, port, labels, version }, log);
   try {
     await keeper.start();
   } catch (error) {
     server.close();
-    api.close();
+    heartbeats.close();
     throw error;
   }
   const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(`spec.nodeName=${name}`)}`;
@@ -91,6 +92,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     stop: async () => {
       followed.stop();
       keeper.stop();
+      heartbeats.close();
       await pods.leave();
       server.close();
       api.close();
