@@ -8,9 +8,11 @@ import type { Project, SourceFile } from "./project.ts";
 
 const PURE = ["base", "raft", "mvcc", "object", "cel", "schema", "crd", "kinds", "openapi", "flow"];
 
-/** The real clock, the real random source and the budget of file descriptors stand here and nowhere else. */
+/** The real clock, random source, event loop and budget of file descriptors stand here and nowhere else. */
 const PORT_FILES = new Set(
-  ["clock", "random", "file-descriptors", "connection-budget"].map((name) => `packages/base/src/${name}.ts`),
+  ["clock", "random", "file-descriptors", "connection-budget", "turn-end"].map(
+    (name) => `packages/base/src/${name}.ts`,
+  ),
 );
 
 const BANNED_GLOBALS = new Set([

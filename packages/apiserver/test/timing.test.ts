@@ -36,7 +36,8 @@ test("a write's time is shared out among all that it waited for", async (t) => {
   t.is(record!.flow!.schema, "exempt");
 });
 
-test("reads say what the store and what the cache took, and rejections whom they were for", async (t) => {
+// Serial: it counts the records twice, and other tests add some.
+test.serial("reads say what the store and the cache took, and rejections whom they were for", async (t) => {
   const { started, admin } = t.context;
   const list = await admin.get(`${CONFIG_MAPS}?limit=5&access_token=secret`, WHY);
   const [listed] = await recordsOf(admin, list.headers["audit-id"]);

@@ -23,7 +23,7 @@ function open(during: (count: number) => void = () => {}) {
   return { sent, writer: new StatusWriter({ api, log: silent, path: "/p", uid: "u", status: () => STATUS }) };
 }
 
-test("the status is written again only where kube-controller-manager has marked the pod not ready", async (t) => {
+test("a status is written again only after kube-controller-manager's Ready=False", async (t) => {
   const { sent, writer } = open();
   await writer.write();
   await writer.reconcile(podOf("kubelet"));
