@@ -22,7 +22,10 @@ export function openApiClient(endpoint: ApiEndpoint, component: string): ApiClie
   return new ApiClient(endpoint, optionsOf(component));
 }
 
-/** Calls wait for their turn; watches, which are opened, do not. */
+/**
+ * Calls wait for their turn; watches, which are opened, do not. With the transport's `connections` they would
+ * wait too, and the wait would count towards a request's timeout.
+ */
 class NodeClient extends ApiClient {
   readonly #calls = new PQueue({ concurrency: NODE_CALLS_MAX });
 

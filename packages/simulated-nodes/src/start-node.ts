@@ -79,6 +79,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   } catch (error) {
     server.close();
     heartbeats.close();
+    api.close();
     throw error;
   }
   const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(`spec.nodeName=${name}`)}`;
