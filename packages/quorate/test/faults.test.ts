@@ -1,3 +1,4 @@
+// Serial: control planes in one process share its event loop, and their waits have deadlines.
 import test from "ava";
 import { ApiError, type FaultOptions, startControlPlane } from "../src/index.ts";
 
@@ -7,7 +8,7 @@ const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const origin = await startControlPlane();
 test.after.always(() => origin.stop());
 
-test("a client meets the faults that were ordered, so often and no more", async (t) => {
+test.serial("a client meets the faults that were ordered, so often and no more", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   const a = { ...MAP, metadata: { name: "a" } };
@@ -37,7 +38,7 @@ test("a client meets the faults that were ordered, so often and no more", async 
   });
 });
 
-test("by chance they are the same with the same seed", async (t) => {
+test.serial("by chance they are the same with the same seed", async (t) => {
   const run = async (seed: number) => {
     await using plane = await origin.fork({ seed });
     plane.faults.order({ fault: "too-many-requests", verbs: ["get"], chance: 0.5 });
@@ -59,7 +60,7 @@ test("by chance they are the same with the same seed", async (t) => {
 
 const named = (name: string) => ({ ...MAP, metadata: { name } });
 
-test("only reads that allow it are stale, and never older than they ask for", async (t) => {
+test.serial("only reads that allow it are stale, and never older than they ask for", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   faults.order({ fault: "stale-read", resource: "configmaps" });
@@ -74,7 +75,7 @@ test("only reads that allow it are stale, and never older than they ask for", as
   await t.throwsAsync(client.request("GET", `${CONFIG_MAPS}/a?resourceVersion=0`), { code: 404 });
 });
 
-test("a watch that is open lags and drops, and its client misses nothing", async (t) => {
+test.serial("a watch that is open lags and drops, and its client misses nothing", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   const events = client.watch("v1", "ConfigMap", { namespace: "default" });
@@ -93,7 +94,7 @@ test("a watch that is open lags and drops, and its client misses nothing", async
   t.is(heard, "a");
 });
 
-test("a write that meets a leader change is told that its fate is unknown, and has either", async (t) => {
+test.serial("a write that meets a leader change is told its fate is unknown, and has either", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   faults.order({ fault: "leader-change", ms: 1 });
@@ -109,7 +110,7 @@ test("a write that meets a leader change is told that its fate is unknown, and h
   t.is(new Set(fates).size, 2);
 });
 
-test("a webhook that is down rejects or is passed over, as its policy says", async (t) => {
+test.serial("a webhook that is down rejects or is passed over, as its policy says", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   await plane.addWebhooks([
@@ -124,7 +125,7 @@ test("a webhook that is down rejects or is passed over, as its policy says", asy
   await client.create(named("a"));
 });
 
-test("a trace gives the same requests the same faults, in whatever order objects come", async (t) => {
+test.serial("a trace gives the same requests the same faults, in whatever order objects come", async (t) => {
   const run = async (names: string, options: FaultOptions) => {
     await using plane = await origin.fork(options);
     plane.faults.order({ fault: "unavailable", chance: 0.5, times: 2 });
@@ -149,7 +150,7 @@ test("a trace gives the same requests the same faults, in whatever order objects
   await t.throwsAsync(origin.fork({ replay: [{ ...replay[0], nth: "1" }] }), { message: /replay\[0\]\.nth/ });
 });
 
-test("faults match by group and subresource, and misspelt names are reported", async (t) => {
+test.serial("faults match by group and subresource, and misspelt names are reported", async (t) => {
   const warnings: string[] = [];
   await using plane = await startControlPlane({
     ...{ crd: "config/crd" },
@@ -171,7 +172,7 @@ test("faults match by group and subresource, and misspelt names are reported", a
   );
 });
 
-test("a watch that has expired reports what was deleted meanwhile", async (t) => {
+test.serial("a watch that has expired reports what was deleted meanwhile", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   for (const name of "ab") await client.create(named(name));
@@ -193,7 +194,7 @@ test("a watch that has expired reports what was deleted meanwhile", async (t) =>
   t.is(await next(), "DELETED a");
 });
 
-test("an election ends with a reset", async (t) => {
+test.serial("an election ends with a reset", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   faults.order({ fault: "leader-change", ms: 20_000, times: 1 });

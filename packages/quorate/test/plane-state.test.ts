@@ -1,3 +1,4 @@
+// Serial: control planes in one process share its event loop, and their waits have deadlines.
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:https";
@@ -27,7 +28,7 @@ spec:
 ---
 `;
 
-test("a plane begins with what it is given, and goes back to it", async (t) => {
+test.serial("a plane begins with what it is given, and goes back to it", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-manifests-"));
   t.teardown(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "crd.yaml"), `\ufeff${WIDGETS.replaceAll("\n", "\r\n")}`);
@@ -63,7 +64,7 @@ test("a plane begins with what it is given, and goes back to it", async (t) => {
   t.deepEqual((await client.list("v1", "ConfigMap", { namespace: "new" })).length, 0);
 });
 
-test("settled means that the garbage is gone and namespaces have what belongs to them", async (t) => {
+test.serial("settled means that the garbage is gone and namespaces have what belongs to them", async (t) => {
   await using plane = await startControlPlane();
   const { client } = plane;
   const owner = await client.create<PlainObject>({ ...CONFIG_MAP, metadata: { name: "owner" } });
@@ -85,7 +86,7 @@ test("settled means that the garbage is gone and namespaces have what belongs to
   t.is(await client.find({ apiVersion: "v1", kind: "Namespace", name: "new" }), undefined);
 });
 
-test("the client takes objects whose fields are optional, and whole objects as references", async (t) => {
+test.serial("the client takes objects with optional fields, and whole objects as references", async (t) => {
   interface Model {
     apiVersion?: string;
     kind?: string;
@@ -105,7 +106,7 @@ test("the client takes objects whose fields are optional, and whole objects as r
   await t.throwsAsync(client.create({ metadata: { name: "a" } }), { message: /needs apiVersion and kind/ });
 });
 
-test("fixtures may be saved from a cluster or be a JSON stream, and what is dropped is named", async (t) => {
+test.serial("fixtures may come from a cluster or a JSON stream, and what is dropped is named", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-manifests-"));
   t.teardown(() => rm(folder, { recursive: true }));
   const maps = [
@@ -127,7 +128,7 @@ test("fixtures may be saved from a cluster or be a JSON stream, and what is drop
   );
 });
 
-test("what can't be read is rejected by its name, and leaves nothing running", async (t) => {
+test.serial("what can't be read is rejected by its name, and leaves nothing running", async (t) => {
   await t.throwsAsync(startControlPlane({ objects: "/no/such/file.yaml" }), {
     message: /^\/no\/such\/file\.yaml: ENOENT/,
   });
@@ -138,7 +139,7 @@ test("what can't be read is rejected by its name, and leaves nothing running", a
 const POD = { apiVersion: "v1", kind: "Pod" };
 const containers = [{ name: "main", image: "any" }];
 
-test("nodes stay ready and pods run on when old Leases and statuses come back", async (t) => {
+test.serial("nodes stay ready and pods run on when old Leases and statuses come back", async (t) => {
   const early = {
     ...POD,
     metadata: { name: "early" },
@@ -160,7 +161,7 @@ test("nodes stay ready and pods run on when old Leases and statuses come back", 
   t.true(await until(isRunning));
 });
 
-test("a fork keeps the pods of its origin, and a reset revives those that have ended", async (t) => {
+test.serial("a fork keeps the pods of its origin, and a reset revives those that have ended", async (t) => {
   const labels = { app: "web" };
   // The list of large pods arrives after that of their ReplicaSet.
   const template = { metadata: { labels, annotations: { large: "x".repeat(50_000) } }, spec: { containers } };
@@ -201,7 +202,7 @@ test("a fork keeps the pods of its origin, and a reset revives those that have e
 
 const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };
 
-test("a fork has the objects, past and users of its origin, and goes its own way", async (t) => {
+test.serial("a fork has the objects, past and users of its origin, and goes its own way", async (t) => {
   await using origin = await startControlPlane({
     crds: parseAllDocuments(WIDGETS)[0]!.toJS(),
     users: { jane: { clusterRole: "view", namespace: "team-a" } },
@@ -240,7 +241,7 @@ test("a fork has the objects, past and users of its origin, and goes its own way
   );
 });
 
-test("a project's webhook configuration is led to the port of its server", async (t) => {
+test.serial("a project's webhook configuration is led to the port of its server", async (t) => {
   await using plane = await startControlPlane();
   const { certificate: cert, key } = await plane.issueServer();
   const server = createServer({ cert, key }, async (incoming, answer) => {
@@ -265,7 +266,7 @@ test("a project's webhook configuration is led to the port of its server", async
   await t.throwsAsync(withoutGroup, { message: /with its group/ });
 });
 
-test("a disruption budget allows evictions until it is used up", async (t) => {
+test.serial("a disruption budget allows evictions until it is used up", async (t) => {
   await using plane = await startControlPlane({ nodes: 1 });
   const { client, until } = plane;
   const labels = { app: "web" };
@@ -299,7 +300,7 @@ test("a disruption budget allows evictions until it is used up", async (t) => {
   await t.throwsAsync(evict(second), { code: 429 });
 });
 
-test("a pod waits for its claim, which gets a volume that fits or a new one", async (t) => {
+test.serial("a pod waits for its claim, which gets a volume that fits or a new one", async (t) => {
   await using plane = await startControlPlane({ nodes: 1 });
   const { client, until } = plane;
   const inPhase = (object: PlainObject, phase: string) =>
@@ -335,7 +336,7 @@ test("a pod waits for its claim, which gets a volume that fits or a new one", as
   await until(async () => (await client.list("v1", "PersistentVolume")).length === 1);
 });
 
-test("Jobs fail by restarts and by policy, are suspended and resumed, and expire", async (t) => {
+test.serial("Jobs fail by restarts and by policy, are suspended and resumed, and expire", async (t) => {
   await using plane = await startControlPlane({ nodes: 1 });
   const { client, until } = plane;
   const jobOf = (name: string, code: string, restartPolicy: string, more: object) => {
