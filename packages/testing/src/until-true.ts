@@ -17,12 +17,13 @@ async function within<T>(limitMs: number, result: T | Promise<T>): Promise<T | t
 /** See `ControlPlane.until`. */
 export async function untilTrue<T>(check: () => T | Promise<T>, timeoutMs: number): Promise<NonNullable<T>> {
   const end = performance.now() + timeoutMs;
+  let last: string | undefined;
   for (;;) {
-    let last: string;
     try {
       const value = await within(Math.max(end - performance.now(), 0) + LAST_CHECK_MS, check());
       if (value && value !== PENDING) return value;
-      last = value === PENDING ? "has not returned" : `gave ${objectJson(value)}`;
+      if (value !== PENDING) last = `gave ${objectJson(value)}`;
+      else last = last === undefined ? "has not returned" : `has not returned; before that it ${last}`;
     } catch (error) {
       last = `threw: ${messageOf(error)}`;
     }

@@ -89,7 +89,10 @@ test.serial("an empty or null namespace is the default one, as for kubectl", asy
 
 test.serial("until times out on a check that never ends", async (t) => {
   const never = plane.until(() => new Promise(() => {}), { timeoutMs: 1 });
-  await t.throwsAsync(never, { code: "NEVER_TRUE", message: /has not returned/ });
+  await t.throwsAsync(never, { code: "NEVER_TRUE", message: /has not returned$/ });
+  let calls = 0;
+  const stalled = plane.until(() => (calls++ === 0 ? 0 : new Promise(() => {})), { timeoutMs: 500 });
+  await t.throwsAsync(stalled, { message: /has not returned; before that it gave 0$/ });
 });
 
 test.serial("a webhook configuration that exists, or was saved from a cluster, is rerouted", async (t) => {
