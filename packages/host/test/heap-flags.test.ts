@@ -12,6 +12,7 @@ function flagsOf(usedMib: number, buffersMib: number, rest: Partial<HeapState>):
     buffers: buffersMib * MIB,
     limit: 4096 * MIB,
     isMarking: false,
+    lastPercent: 0,
     ...rest,
   });
 }
@@ -46,9 +47,12 @@ test("buffers count only where the heap is large, larger than they, and far from
   t.false(growthOf(450, 150, { server: "store" })[1]);
 });
 
-test("after large caches have loaded, the growth factor is not lowered before the next marking", (t) => {
-  t.deepEqual(growthOf(380, 200, { hasLoadingLimit: true }), [300, true]);
-  t.deepEqual(growthOf(380, 200), [40, true]);
+test("the growth factor of a large heap is not lowered before the next marking", (t) => {
+  t.deepEqual(growthOf(380, 200, { lastPercent: 300 }), [300, true]);
+  t.deepEqual(growthOf(380, 200, { lastPercent: 160 }), [160, true]);
+  t.deepEqual(growthOf(380, 200, { lastPercent: 300, isMarking: true }), [40, true]);
+  t.deepEqual(growthOf(380, 200, { lastPercent: 25 }), [40, true]);
+  t.deepEqual(growthOf(40, 10, { lastPercent: 300 }), [160, false]);
 });
 
 test("the young generation grows to 16 MiB, and beside a large heap to 64", (t) => {

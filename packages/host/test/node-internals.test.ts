@@ -66,6 +66,31 @@ test("while large caches load, their buffers cause few full collections", (t) =>
   t.regex(stdout, /^[1-8]\n$/, "it takes about twenty without the flag");
 });
 
+test("a full collection within one turn, as at the end of a start, does not lower the growth factor", (t) => {
+  const code = `const { default: v8 } = await import("node:v8");
+    const { runInNewContext } = await import("node:vm");
+    const setFlags = v8.setFlagsFromString;
+    let percent;
+    v8.setFlagsFromString = (flags) => {
+      percent = /growing-percent=(\\d+)/.exec(flags)?.[1] ?? percent;
+      setFlags(flags);
+    };
+    (await import("node:module")).syncBuiltinESMExports();
+    setFlags("--expose-gc");
+    const collect = async () => {
+      runInNewContext("gc")();
+      for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
+    };
+    tested.tuneEngineForLoading();
+    const held = [Buffer.allocUnsafeSlow(100 << 20), new Array(26 << 20).fill(0)];
+    await collect();
+    tested.tuneEngine("api");
+    await collect();
+    await collect();
+    console.log(percent, held.length);`;
+  t.deepEqual(run("tune-engine.ts", code), { stdout: "300 2\n", stderr: "" });
+});
+
 test("marking in the background lowers the priority of V8's threads alone, and seeds nothing", (t) => {
   const code = `const { getPriority } = await import("node:os");
     const { readdirSync } = await import("node:fs");

@@ -14,8 +14,8 @@ export interface HeapState {
   readonly limit: number;
   /** A full collection of the main thread is under way. */
   readonly isMarking: boolean;
-  /** The main thread's last full collection was while large caches loaded, under V8's own factor. */
-  readonly hasLoadingLimit?: boolean;
+  /** The growth in percent that was in force at the end of the main thread's last full collection. */
+  readonly lastPercent: number;
 }
 
 /**
@@ -35,7 +35,9 @@ const OLD_GROWTH_PERCENT = 60;
 /** Bound: at 5,000 nodes 60 % are 550 MB of garbage. With this, a collection is due every 40 s there. */
 const GARBAGE = { bytesMax: 208 << 20, percentMin: 20 } as const;
 /** What V8 chooses by itself while much is allocated, as when caches load. */
-const V8_GROWTH_PERCENT_MAX = 300;
+export const V8_GROWTH_PERCENT_MAX = 300;
+/** Marking a heap of this size takes several turns of the event loop. */
+const LONG_MARKING_BYTES = 96 << 20;
 /** A store's data is off-heap, and its heap is so small that V8 would collect it twice a second. */
 const STORE = { growthPercent: 160, heapBytesMax: 80 << 20 } as const;
 /** Beside caches of this size, 20 MB more for the store's thread halve its collections. */
@@ -63,11 +65,16 @@ export function heapFlags(state: HeapState): string {
   return `--semi-space-growth-factor=${factor} --heap-growing-percent=${growthPercent(state)} ${counting}`;
 }
 
-function growthPercent(state: HeapState): number {
-  const { used, buffers } = state;
+/** By how much the old generation may grow between two full collections. */
+export function growthPercent(state: HeapState): number {
   // Safety: V8 computes its limit again when marking starts. With a smaller factor than last time it would
   // find the heap far beyond the limit, and mark all of it in one pause.
-  if (state.hasLoadingLimit) return V8_GROWTH_PERCENT_MAX;
+  const mayFall = state.isMarking || state.used < LONG_MARKING_BYTES;
+  return Math.max(wantedPercent(state), mayFall ? 0 : state.lastPercent);
+}
+
+function wantedPercent(state: HeapState): number {
+  const { used, buffers } = state;
   if (state.server === "store")
     return state.oldSpace <= STORE.heapBytesMax ? STORE.growthPercent : OLD_GROWTH_PERCENT;
   // The store's thread has a ballast then.

@@ -9,9 +9,11 @@ import {
   COUNTS_BUFFERS,
   canCountBuffers,
   countsBuffers,
+  growthPercent,
   type HeapState,
   heapFlags,
   LARGE,
+  V8_GROWTH_PERCENT_MAX,
 } from "./heap-flags.ts";
 import { markInBackground } from "./mark-in-background.ts";
 
@@ -58,7 +60,7 @@ export function tuneEngineForLoading(): void {
 
 /** Leaves a process alone that was started with a size for its young generation. */
 export function tuneEngine(server: Server): void {
-  const hasLoadingLimit = endLoading?.() ?? false;
+  const afterLargeLoad = endLoading?.() ?? false;
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
   if (/semi.space/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
   if (server === "arbiter") {
@@ -66,10 +68,10 @@ export function tuneEngine(server: Server): void {
     return;
   }
   for (const flag of FLAGS) setFlagsFromString(flag);
-  steerHeap(server, hasLoadingLimit);
+  steerHeap(server, afterLargeLoad);
 }
 
-function heapSizes(): Omit<HeapState, "server" | "isMarking"> {
+function heapSizes(): Omit<HeapState, "server" | "isMarking" | "lastPercent"> {
   const spaces = getHeapSpaceStatistics();
   const sizeOf = (name: string) => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
   const { used_heap_size: used, external_memory: buffers, heap_size_limit: limit } = getHeapStatistics();
@@ -78,12 +80,13 @@ function heapSizes(): Omit<HeapState, "server" | "isMarking"> {
 
 /** Applies `heapFlags` now and after each collection. */
 function steerHeap(server: HeapState["server"], afterLargeLoad: boolean): void {
-  let hasLoadingLimit = afterLargeLoad;
+  let lastPercent = afterLargeLoad ? V8_GROWTH_PERCENT_MAX : 0;
+  let percent = lastPercent;
   let inForce = "";
   let isMarking = false;
   let isInBackground = false;
   const steer = (): void => {
-    const state = { ...heapSizes(), server, isMarking, hasLoadingLimit };
+    const state = { ...heapSizes(), server, isMarking, lastPercent };
     if (server === "api" && !isInBackground && state.oldSpace >= LARGE.heap) {
       isInBackground = true;
       markInBackground();
@@ -91,6 +94,7 @@ function steerHeap(server: HeapState["server"], afterLargeLoad: boolean): void {
     const wanted = heapFlags(state);
     if (wanted === inForce) return;
     inForce = wanted;
+    percent = growthPercent(state);
     setFlagsFromString(wanted);
     if (isInBackground) requestBallast(countsBuffers(state));
   };
@@ -99,9 +103,7 @@ function steerHeap(server: HeapState["server"], afterLargeLoad: boolean): void {
     for (const entry of list.getEntries()) {
       const { kind } = (entry as unknown as { detail: NodeGCPerformanceDetail }).detail;
       if (kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL) isMarking = true;
-      else if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) isMarking = false;
-      else continue;
-      hasLoadingLimit = false;
+      else if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) [isMarking, lastPercent] = [false, percent];
     }
     steer();
   }).observe({ entryTypes: ["gc"] });
