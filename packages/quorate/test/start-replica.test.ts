@@ -1,8 +1,11 @@
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { SystemClock, systemRandom } from "@quorate/base";
+import { freePorts } from "@quorate/base/free-ports";
 import { SocketPeerTransport } from "@quorate/replica";
+import { connectKvSocket } from "@quorate/replica/kv-socket";
 import { type StartReplicaOptions, startReplica } from "@quorate/store-server/start-replica";
+import { DEFAULT_ETCD_API } from "@quorate/store-server/surface-settings";
 import test from "ava";
 import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
 
@@ -29,10 +32,7 @@ test("a member in its worker thread writes, reads, watches, and finds all of it 
   );
   const put = await replica.kv.put({ key: bytes("k"), value: bytes("v") });
   t.deepEqual(batches, [put.header.revision]);
-  let latest: number | undefined;
-  // It is withdrawn while an entry is applied.
-  for (; latest === undefined; await replica.kv.barrier()) latest = replica.kv.findLatestRevision!();
-  t.is(latest, put.header.revision);
+  t.is(replica.kv.findLatestRevision!(), put.header.revision);
   t.is((await replica.kv.range({ key: bytes("k") })).count, 1);
   const status = await replica.status();
   t.is(status.role, "leader");
@@ -43,6 +43,56 @@ test("a member in its worker thread writes, reads, watches, and finds all of it 
   const range = await again.kv.range({ key: bytes("k") });
   t.is(Buffer.from(range.kvs[0]!.value).toString(), "v");
   t.is(again.id, replica.id);
+});
+
+test("the latest revision covers whatever the only client has learned, in any way", async (t) => {
+  const [options] = await memberSettings(t, 1);
+  const { kv } = await started(t, options!);
+  const key = bytes("k");
+  const lease = (await kv.leaseGrant({ id: 7n, ttlSeconds: 60 })).id;
+  const put = { key, value: bytes("v") };
+  const writes = [
+    () => kv.put(put),
+    () => kv.deleteRange({ key }),
+    () => kv.txn({ compare: [], success: [{ op: "put", request: { ...put, lease } }], failure: [] }),
+    () => kv.leaseRevoke(lease),
+  ];
+  for (const [at, write] of writes.entries()) {
+    await write();
+    t.is(kv.findLatestRevision!(), at + 2);
+  }
+  const atDelivery = new Promise((resolve) => {
+    kv.watch({ key }, { batch: () => resolve(kv.findLatestRevision!()), closed: () => {} });
+  });
+  await kv.put(put);
+  t.is(await atDelivery, 6);
+});
+
+test("the latest revision covers the writes of another process", async (t) => {
+  const [options] = await memberSettings(t, 1);
+  const socket = { path: `${options!.dataDir}.sock`, secret: Buffer.alloc(32, 1) };
+  const { kv } = await started(t, { ...options!, socket });
+  const { kv: other } = await connectKvSocket(socket);
+  t.teardown(() => other.close());
+  for (let i = 0; i < 5; i++) {
+    const { header } = await other.put({ key: bytes("k"), value: bytes("v") });
+    // It is withdrawn while an entry is applied.
+    t.is(kv.findLatestRevision!() ?? header.revision, header.revision);
+  }
+});
+
+test("the latest revision covers the writes of etcd's clients", async (t) => {
+  const [options] = await memberSettings(t, 1);
+  const url = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const surface = { ...DEFAULT_ETCD_API, listenUrls: [url], tls: undefined, electionMs: 1_000 };
+  const { kv } = await started(t, { ...options!, surface });
+  for (let revision = 2; revision < 7; revision++) {
+    const body = JSON.stringify({ key: btoa("k"), value: btoa("v") });
+    t.like(await (await fetch(`${url}/v3/kv/put`, { method: "POST", body })).json(), {
+      header: { revision: String(revision) },
+    });
+    t.is(kv.findLatestRevision!() ?? revision, revision);
+  }
 });
 
 test("three members in their threads serve one history, and hand over the leadership", async (t) => {

@@ -75,6 +75,11 @@ export interface ReplicaOptions {
    * times. The last value holds at every moment, even for a reader in another thread.
    */
   readonly publishRevision?: (revision: number | undefined) => void;
+  /**
+   * The reader of `publishRevision` is the only client. Nobody learns of a later revision before it does, so
+   * the published one stays as it is for as long as the member is alone.
+   */
+  readonly hasOneClient?: boolean;
   /** Handles admin calls on the peer port. */
   readonly control?: (request: unknown) => Promise<ControlResponse>;
   /** Logs one line. */

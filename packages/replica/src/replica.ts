@@ -46,6 +46,7 @@ export class Replica {
   #stopping = false;
   #stopped = false;
   #isResigning = false;
+  #isPublished = false;
   #failure: Error | undefined;
   #lastTick = 0;
 
@@ -336,9 +337,10 @@ export class Replica {
       outbox.flush();
       if (!goesOn) return;
       // Safety: a client may learn of a write before `run` returns.
-      if (applier.canRun) this.options.publishRevision?.(undefined);
+      if (applier.canRun && !this.options.hasOneClient) this.#publish(undefined);
       applier.run();
-      if (this.#isUpToDateAlone) this.options.publishRevision?.(this.store.revision);
+      if (!this.#isUpToDateAlone) this.#publish(undefined);
+      else if (!this.#isPublished) this.#publish(this.store.revision);
       background.pump();
       if (this.options.isArbiter) this.#resignAsArbiter();
       // Applying may have unblocked Raft, especially a configuration change.
@@ -357,6 +359,11 @@ export class Replica {
     const { voters, votersOutgoing, learners } = this.state.membership.conf;
     const isAlone = voters.length === 1 && votersOutgoing.length === 0 && learners.length === 0;
     return isAlone && !this.#stopped && knownLeader.leading && this.store.appliedTerm === raft.head.term;
+  }
+
+  #publish(revision: number | undefined): void {
+    this.#isPublished = revision !== undefined;
+    this.options.publishRevision?.(revision);
   }
 
   /**
@@ -467,7 +474,7 @@ export class Replica {
   #end(error: Error): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.options.publishRevision?.(undefined);
+    this.#publish(undefined);
     this.#timer?.cancel();
     this.#parts.applier.stop();
     this.#parts.outbox.flush();

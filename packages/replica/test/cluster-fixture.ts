@@ -36,6 +36,7 @@ export type MemberOverrides = Partial<
     | "quotaBytes"
     | "autoCompaction"
     | "publishRevision"
+    | "hasOneClient"
     | "clientUrls"
     | "forceNewCluster"
   >

@@ -79,6 +79,12 @@ function readLeases(r: ByteReader): readonly LeaseId[] {
   return ids;
 }
 
+/** Of a response that has a header or is one; 0 for any other. */
+function revisionIn(response: unknown): Revision {
+  const { header, revision } = (response ?? {}) as Partial<ResponseHeader & { header: ResponseHeader }>;
+  return header?.revision ?? revision ?? 0;
+}
+
 /** A Kv whose provider is at the other end of a carrier. */
 export class PortKv implements Kv {
   readonly #carrier: FrameCarrier;
@@ -86,6 +92,8 @@ export class PortKv implements Kv {
   readonly #calls = new PassingMap<PendingCall>();
   readonly #watches = new Map<number, WatchSink>();
   readonly #latest: SharedRevision | undefined;
+  /** The newest revision that a response or a watch batch has named. */
+  #seenRevision = 0;
   #nextId = 1;
   #closed: CodedError<KvErrorCode> | undefined;
   #receivedBytes = 0;
@@ -122,11 +130,13 @@ export class PortKv implements Kv {
   }
 
   barrier(options?: CallOptions): Promise<Revision> {
-    return this.#call("barrier", undefined, readRevision, options);
+    return this.#call("barrier", undefined, (r) => this.#see(readRevision(r)), options);
   }
 
   findLatestRevision(): Revision | undefined {
-    return this.#closed ? undefined : this.#latest?.read();
+    const published = this.#closed ? undefined : this.#latest?.read();
+    // Safety: see `ReplicaOptions.hasOneClient`.
+    return published === undefined ? undefined : Math.max(published, this.#seenRevision);
   }
 
   leaseGrant(request: LeaseGrantRequest, options?: CallOptions): Promise<LeaseStatus> {
@@ -172,6 +182,7 @@ export class PortKv implements Kv {
     let isBehind = (request.startRevision ?? 0) > 0;
     this.#watches.set(id, {
       batch: (batch) => {
+        this.#see(batch.revision);
         if (batch.changes.length === 0) isBehind = false;
         sink.batch(batch);
       },
@@ -192,6 +203,11 @@ export class PortKv implements Kv {
   async close(): Promise<void> {
     this.#end(new CodedError("STOPPED", "the connection to the store was closed by its user"));
     this.#carrier.close();
+  }
+
+  #see(revision: Revision): Revision {
+    this.#seenRevision = Math.max(this.#seenRevision, revision);
+    return revision;
   }
 
   #takeId(): number {
@@ -260,8 +276,11 @@ export class PortKv implements Kv {
     call.release?.();
     const carrier = this.#carrier;
     const isWorthIt = carrier.free && frame && frame.length >= RELEASED_BYTES_MIN;
-    if (ok) call.resolve(call.read(body, isWorthIt ? () => carrier.free!(frame) : undefined) as never);
-    else call.reject(readError(body));
+    if (ok) {
+      const response = call.read(body, isWorthIt ? () => carrier.free!(frame) : undefined);
+      this.#see(revisionIn(response));
+      call.resolve(response as never);
+    } else call.reject(readError(body));
   }
 
   #watchClosed(id: number, body: ByteReader): void {

@@ -40,6 +40,8 @@ export interface ReplicaHooks {
   readonly leaderChanged?: (leader: bigint) => void;
   /** See ReplicaOptions. */
   readonly publishRevision?: (revision: number | undefined) => void;
+  /** See ReplicaOptions. */
+  readonly hasOneClient?: boolean;
   /** Reloads `peerCertificates`: resolves with the new ones if they have changed. Never rejects. */
   readonly renewPeerTls?: () => Promise<PeerTls | undefined>;
   /** Resolves once the API server uses the certificate files as they are now. */
@@ -220,6 +222,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       note: hooks.note,
       leaderChanged: hooks.leaderChanged,
       publishRevision: hooks.publishRevision,
+      hasOneClient: hooks.hasOneClient,
       peersChanged: (peers) => {
         peersFile.update(peers);
         if (opened) listeners?.follow(opened.replica);

@@ -56,6 +56,8 @@ async function openMember(): Promise<OpenReplica> {
     note: (line) => tell({ type: "note", line }),
     reloadCertificates,
     publishRevision: (revision) => latest.publish(revision),
+    // Invitations are written from this thread too, but the API server does not read them.
+    hasOneClient: surface === undefined && socket === undefined,
     leaderChanged: (leader) => tell({ type: "leader", leader }),
     failed: (error) => tell({ type: "failed", ...failure(error) }),
   });
