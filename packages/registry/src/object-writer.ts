@@ -94,7 +94,7 @@ export class ObjectWriter {
     if (response.succeeded) {
       return {
         written: true,
-        object: this.objectAt(key, response.header.revision, stored),
+        object: this.#cache.known(key, response.header.revision, stored),
         took: response.took,
       };
     }
@@ -176,11 +176,6 @@ export class ObjectWriter {
     });
     this.#sharedTurn = turn.catch(() => undefined);
     return turn;
-  }
-
-  /** What was just written, shared with the cache unless that is still catching up. */
-  objectAt(key: string, revision: number, stored: Buffer): CachedObject {
-    return this.#cache.known(key, revision, stored);
   }
 
   /** What `stored` would be at a revision. */

@@ -157,10 +157,12 @@ test("taking the last finalizer off a deleted object removes it", async (t) => {
       },
       context("ns"),
     );
-  await drop(["x.io/b"]);
+  const before = await drop(["x.io/b"]);
   t.is((await configMaps.get("ns", "a")).name, "a");
   const last = await drop([]);
   t.true(last.object.revision > held.object.revision);
+  t.is(last.object.decode().metadata.resourceVersion, String(before.object.revision));
+  t.deepEqual(last.object.decode().metadata.finalizers ?? [], []);
   t.is((await refusal(t, configMaps.get("ns", "a"))).code, 404);
 });
 

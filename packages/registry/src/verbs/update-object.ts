@@ -260,11 +260,9 @@ async function remove(
   const outcome = await writer.remove(key, origin.object!.revision, companions);
   if (!outcome.removed) return { written: false, current: outcome.current };
   await hooks.afterRemoval?.(current, context);
-  const object = writer.objectAt(
-    key,
-    outcome.revision,
-    await encode(next, origin.object!.message !== undefined),
-  );
+  // Compat: this state is never stored, and the response has the resourceVersion of the last one that was.
+  const stored = await encode(next, origin.object!.message !== undefined);
+  const object = writer.unstoredObject(key, origin.object!.revision, stored);
   return { written: true, object, took: outcome.took };
 }
 
