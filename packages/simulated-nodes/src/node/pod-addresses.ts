@@ -5,6 +5,16 @@
 import { createHash } from "node:crypto";
 
 const LAST = 254;
+/** The names that `--nodes` gives. */
+const NUMBERED = /^node-([1-9]\d{0,3})$/;
+
+/** The first three octets. Numbered nodes never share them; two other names do once in 16,384 times. */
+function rangeOf(nodeName: string): string {
+  const number = Number(NUMBERED.exec(nodeName)?.[1]);
+  if (number > 0) return `10.${192 + (number >> 8)}.${number & 255}`;
+  const hash = createHash("sha256").update(nodeName).digest();
+  return `10.${128 + (hash[0]! % 64)}.${hash[1]!}`;
+}
 
 /** Allocates one IP per pod for its lifetime. */
 export class PodAddresses {
@@ -13,8 +23,7 @@ export class PodAddresses {
   #next = 1;
 
   constructor(nodeName: string) {
-    const hash = createHash("sha256").update(nodeName).digest();
-    this.#range = `10.${128 + (hash[0]! % 64)}.${hash[1]!}`;
+    this.#range = rangeOf(nodeName);
   }
 
   /** `known` is what the pod has already, from an earlier run of the node. */
