@@ -103,8 +103,10 @@ export async function startRealControllers(
   const holderOf = async (name: string) => (await specOf(`${LEASES}/${name}`))?.["holderIdentity"];
   const names = ["kube-controller-manager", "kube-scheduler"] as const;
   const formerHolders = await Promise.all(names.map(holderOf));
+  // It creates this folder, by default below /usr/libexec.
+  const plugins = join(folder, "volume-plugins");
   const components = [
-    new Component(names[0], [`--root-ca-file=${rootCa}`], options),
+    new Component(names[0], [`--root-ca-file=${rootCa}`, `--flex-volume-plugin-dir=${plugins}`], options),
     new Component(names[1], [], options),
   ];
   const stop = async () => void (await Promise.all(components.map((one) => one.stop())));
