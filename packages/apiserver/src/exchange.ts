@@ -98,8 +98,8 @@ export class Exchange {
   #added: OutgoingHttpHeaders | undefined;
   #warnings: Warnings | undefined;
 
-  constructor(request: RequestStream, clock: Clock) {
-    this.timing = new StageTimes(clock);
+  constructor(request: RequestStream, clock: Clock, waitedMs?: number) {
+    this.timing = new StageTimes(clock, waitedMs);
     this.request = request;
     this.responder = request;
     this.method = request.method;

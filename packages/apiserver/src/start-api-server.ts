@@ -99,7 +99,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const read = options.schema.gates.isEnabled("CBORServingAndStorage")
     ? await cborReader(limits)
     : (request: RequestStream) => request;
-  const serve = (request: RequestStream) => void chain.run(new Exchange(read(request), clock));
+  const serve = (request: RequestStream, waitedMs?: number) =>
+    void chain.run(new Exchange(read(request), clock, waitedMs));
   const { rules = {} } = options;
   const warn = (message: string) => log("warn", message);
   logConnectionLimits(warn);

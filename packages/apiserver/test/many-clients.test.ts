@@ -11,6 +11,7 @@ import { dropAlpnOffer } from "../src/connection/drop-alpn-offer.ts";
 import { ExtraAcceptors } from "../src/connection/extra-acceptors.ts";
 import { ReconnectBurst } from "../src/connection/reconnect-burst.ts";
 import { SecureListener } from "../src/connection/secure-listener.ts";
+import { Exchange } from "../src/exchange.ts";
 import { DEFAULT_LIMITS } from "../src/limits.ts";
 import { WatchTracker } from "../src/verbs/watch-tracker.ts";
 import { issueCa } from "./support/certificates.ts";
@@ -82,6 +83,8 @@ test("while connections queue, lists and watches wait, and then start a few at a
   await turns(3, true);
   send("GET", "/early?watch=1");
   await turns(10, true);
+  for (let i = 0; i < 4; i++) send("GET", "/early?watch=1");
+  t.deepEqual(served.splice(0, 4), Array(4).fill("/early?watch=1"));
   send("GET", "/overdue?limit=500");
   clock.advance(1_000);
   for (let i = 0; i < 100; i++) send("GET", "/pods?a=b&watch=1");
@@ -103,10 +106,34 @@ test("while connections queue, lists and watches wait, and then start a few at a
   served.length = 0;
   for (let i = 0; i < 40; i++) send("GET", "/after-handshake?watch=1");
   await turns(1, false);
-  t.is(served.length, 32);
+  t.is(served.length, 4 + 32);
   clock.advance(2_000);
   send("GET", "/later?watch=1");
   t.is(served.at(-1), "/later?watch=1");
+});
+
+test("while connections queue, a few lists of a turn don't wait, and the others know how long", async (t) => {
+  const clock = new ManualClock();
+  const waits: number[] = [];
+  const burst = new ReconnectBurst((_, waitedMs = 0) => waits.push(waitedMs), clock, { isHeldBack: false });
+  const turn = async (lists: number) => {
+    for (let i = 0; i < 16; i++) burst.accepted();
+    for (let i = 0; i < lists; i++)
+      burst.request({ method: "GET", url: "/a?limit=500", sink: {} } as RequestStream);
+    await new Promise(setImmediate);
+    clock.advance(1_000);
+    return waits.splice(0);
+  };
+  await turn(0);
+  t.deepEqual([await turn(1), await turn(4), await turn(5)], [[0], [0, 0, 0, 0], [0, 0, 0, 0]]);
+  t.deepEqual([await turn(1), await turn(0), await turn(0), await turn(1)], [[], [2_000], [2_000], [0]]);
+});
+
+test("the time that a request was put off counts as its time in the queue", (t) => {
+  const clock = new ManualClock();
+  const { timing } = new Exchange({} as RequestStream, clock, 1_500);
+  clock.advance(10);
+  t.deepEqual([timing.settle(), timing.queueUs, timing.identificationUs], [1_510_000, 1_500_000, 10_000]);
 });
 
 test("while connections queue, only completed handshakes let more watches start", async (t) => {

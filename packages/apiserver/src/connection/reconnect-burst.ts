@@ -1,8 +1,8 @@
 /**
  * Lets connections in first when many clients reconnect at once. Only a few are accepted in each turn of the
  * event loop, so each kubelet would wait for the lists and watches of all before it, and miss its lease
- * renewal. While connections queue, new lists and watches are therefore put off, and those under way are
- * slowed down; all other requests go on.
+ * renewal. While connections queue, a crowd of new lists and watches is therefore put off, and those under
+ * way are slowed down; all other requests go on.
  */
 import type { Clock } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
@@ -10,6 +10,8 @@ import { type BulkLane, bulkLane } from "../response/bulk-lane.ts";
 
 /** So many new connections, without a turn that has none, mean that more are queued. */
 const BURST_CONNECTIONS = 8;
+/** So many lists and watches of a turn start at once while none waits: kubectl beside one-shot clients. */
+const AT_ONCE_MAX = 4;
 /** After this long, requests that were put off start although connections still queue. */
 const DELAY_MS = 2_000;
 /** Bound: requests that were put off and start in one turn. */
@@ -22,17 +24,21 @@ const COLLECTION_QUERY = /[?&](watch|limit|fieldSelector|labelSelector)=/;
 
 interface Delayed {
   readonly request: RequestStream;
-  readonly untilMs: number;
+  readonly sinceMs: number;
 }
+
+/** `waitedMs`: how long the request was put off. */
+type ServeRequest = (request: RequestStream, waitedMs?: number) => void;
 
 /** Stands between a listener and its request handler. */
 export class ReconnectBurst {
-  readonly #serve: (request: RequestStream) => void;
+  readonly #serve: ServeRequest;
   readonly #clock: Pick<Clock, "now">;
   readonly #lane: Pick<BulkLane, "isHeldBack">;
   /** Bound: the concurrent streams of the open connections. */
   #delayed: Delayed[] = [];
   #started = 0;
+  #atOnce = 0;
   #inARow = 0;
   #accepted = 0;
   #secured = 0;
@@ -42,7 +48,7 @@ export class ReconnectBurst {
 
   /** `serve` must not throw. */
   constructor(
-    serve: (request: RequestStream) => void,
+    serve: ServeRequest,
     clock: Pick<Clock, "now"> = performance,
     lane: Pick<BulkLane, "isHeldBack"> = bulkLane,
   ) {
@@ -65,10 +71,11 @@ export class ReconnectBurst {
   /** Serves the request, now or later. */
   readonly request = (request: RequestStream): void => {
     if (this.#pacedUntilMs > 0 && this.#clock.now() >= this.#pacedUntilMs) this.#pacedUntilMs = 0;
-    if (this.#pacedUntilMs > 0 && request.method === "GET" && COLLECTION_QUERY.test(request.url ?? "")) {
-      this.#delayed.push({ request, untilMs: this.#clock.now() + DELAY_MS });
-      this.#schedule();
-    } else this.#serve(request);
+    const isPaced = this.#pacedUntilMs > 0 && request.method === "GET" && COLLECTION_QUERY.test(request.url);
+    if (isPaced) this.#schedule();
+    if (isPaced && (this.#delayed.length > 0 || this.#atOnce++ >= AT_ONCE_MAX))
+      this.#delayed.push({ request, sinceMs: this.#clock.now() });
+    else this.#serve(request);
   };
 
   #schedule(): void {
@@ -82,20 +89,21 @@ export class ReconnectBurst {
     const [accepted, secured] = [this.#accepted, this.#secured];
     this.#accepted = 0;
     this.#secured = 0;
+    this.#atOnce = 0;
     // Several connections in one turn tell as much as several turns with one each.
     this.#inARow = accepted > 0 ? this.#inARow + accepted : 0;
     const isCrowded = this.#inARow >= BURST_CONNECTIONS;
     this.#lane.isHeldBack = isCrowded;
     if (isCrowded) this.#pacedUntilMs = this.#clock.now() + AFTERMATH_MS;
-    const dueMs = isCrowded ? this.#clock.now() : Number.POSITIVE_INFINITY;
     let left = isCrowded ? STARTED_PER_CONNECTION * Math.max(1, secured) : STARTED_MAX;
     while (left > 0 && this.#started < this.#delayed.length) {
-      const { request, untilMs } = this.#delayed[this.#started]!;
-      if (untilMs > dueMs) break;
+      const { request, sinceMs } = this.#delayed[this.#started]!;
+      const waitedMs = this.#clock.now() - sinceMs;
+      if (isCrowded && waitedMs < DELAY_MS) break;
       this.#started++;
       if (request.sink.destroyed) continue;
       left--;
-      this.#serve(request);
+      this.#serve(request, waitedMs);
     }
     if (this.#started > 0 && this.#started * 2 >= this.#delayed.length) {
       this.#delayed = this.#delayed.slice(this.#started);

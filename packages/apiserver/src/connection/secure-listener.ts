@@ -40,7 +40,7 @@ import type { ServingRules } from "./serving-rules.ts";
 import { StalledClients } from "./stalled-clients.ts";
 
 /** Called for each request of either protocol. */
-type RequestHandler = (request: RequestStream) => void;
+type RequestHandler = (request: RequestStream, waitedMs?: number) => void;
 
 /** Node's default list, with kube-apiserver's preferred AES-128 first: ten rounds, where AES-256 has 14. */
 const CIPHERS = DEFAULT_CIPHERS.split(":")

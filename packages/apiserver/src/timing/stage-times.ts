@@ -81,9 +81,12 @@ export class StageTimes {
   #sinceUs = 0;
   #webhookEndedUs = 0;
 
-  constructor(clock: Clock) {
+  /** `waitedMs`: how long the request was queued before its first filter. */
+  constructor(clock: Clock, waitedMs = 0) {
     this.#clock = clock;
-    this.startedAt = clock.now();
+    this.startedAt = clock.now() - waitedMs;
+    this.queueUs = Math.min(waitedMs * 1000, US_MAX) | 0;
+    this.#sinceUs = this.queueUs;
   }
 
   /** Monotonic milliseconds since the request arrived. */
