@@ -27,12 +27,12 @@ interface Delayed {
   readonly sinceMs: number;
 }
 
-/** `waitedMs`: how long the request was put off. */
-type ServeRequest = (request: RequestStream, waitedMs?: number) => void;
+/** Called for each request of either protocol. `waitedMs`: how long it was put off. */
+export type RequestHandler = (request: RequestStream, waitedMs?: number) => void;
 
 /** Stands between a listener and its request handler. */
 export class ReconnectBurst {
-  readonly #serve: ServeRequest;
+  readonly #serve: RequestHandler;
   readonly #clock: Pick<Clock, "now">;
   readonly #lane: Pick<BulkLane, "isHeldBack">;
   /** Bound: the concurrent streams of the open connections. */
@@ -48,7 +48,7 @@ export class ReconnectBurst {
 
   /** `serve` must not throw. */
   constructor(
-    serve: ServeRequest,
+    serve: RequestHandler,
     clock: Pick<Clock, "now"> = performance,
     lane: Pick<BulkLane, "isHeldBack"> = bulkLane,
   ) {

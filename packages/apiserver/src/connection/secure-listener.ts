@@ -21,7 +21,6 @@ import {
   isEnding,
   isUpgrade,
   noteHttp1Request,
-  type RequestStream,
   readIntoPool,
   rejectClient,
 } from "@quorate/http2";
@@ -35,12 +34,9 @@ import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import { paceClosing } from "./pace-closing.ts";
-import { ReconnectBurst } from "./reconnect-burst.ts";
+import { ReconnectBurst, type RequestHandler } from "./reconnect-burst.ts";
 import type { ServingRules } from "./serving-rules.ts";
 import { StalledClients } from "./stalled-clients.ts";
-
-/** Called for each request of either protocol. */
-type RequestHandler = (request: RequestStream, waitedMs?: number) => void;
 
 /** Node's default list, with kube-apiserver's preferred AES-128 first: ten rounds, where AES-256 has 14. */
 const CIPHERS = DEFAULT_CIPHERS.split(":")
