@@ -1,15 +1,28 @@
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { SystemClock, systemRandom } from "@quorate/base";
 import { freePorts } from "@quorate/base/free-ports";
 import { SocketPeerTransport } from "@quorate/replica";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
-import { type StartReplicaOptions, startReplica } from "@quorate/store-server/start-replica";
+import {
+  type RunningReplica,
+  type StartReplicaOptions,
+  startReplica,
+} from "@quorate/store-server/start-replica";
 import { DEFAULT_ETCD_API } from "@quorate/store-server/surface-settings";
 import test from "ava";
 import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);
+
+/** Waits while an entry is applied. It asks the replica nothing: a response would name the revision. */
+async function latestRevisionOf(kv: RunningReplica["kv"]): Promise<number> {
+  for (; ; await sleep(1)) {
+    const latest = kv.findLatestRevision!();
+    if (latest !== undefined) return latest;
+  }
+}
 
 test("a first start that was killed before the bootstrap is completed by the next", async (t) => {
   const [settings] = await memberSettings(t, 1);
@@ -76,8 +89,7 @@ test("the latest revision covers the writes of another process", async (t) => {
   t.teardown(() => other.close());
   for (let i = 0; i < 5; i++) {
     const { header } = await other.put({ key: bytes("k"), value: bytes("v") });
-    // It is withdrawn while an entry is applied.
-    t.is(kv.findLatestRevision!() ?? header.revision, header.revision);
+    t.is(await latestRevisionOf(kv), header.revision);
   }
 });
 
@@ -91,7 +103,7 @@ test("the latest revision covers the writes of etcd's clients", async (t) => {
     t.like(await (await fetch(`${url}/v3/kv/put`, { method: "POST", body })).json(), {
       header: { revision: String(revision) },
     });
-    t.is(kv.findLatestRevision!() ?? revision, revision);
+    t.is(await latestRevisionOf(kv), revision);
   }
 });
 
