@@ -31,11 +31,12 @@ async function create(
   plane: ControlPlane,
   name: string,
   ownerReferences: OwnerReference[] = [],
+  namespace = NAMESPACE,
 ): Promise<Named> {
   const object: KubernetesObject = {
     kind: "ConfigMap",
     apiVersion: "v1",
-    metadata: { name, namespace: NAMESPACE, ...(ownerReferences.length > 0 && { ownerReferences }) },
+    metadata: { name, namespace, ...(ownerReferences.length > 0 && { ownerReferences }) },
   };
   const { metadata } = (await plane.create("", "configmaps", object)).decode();
   return { name, uid: metadata.uid! };
@@ -165,6 +166,29 @@ test("a collector that starts late finds what was left behind before it", async 
   start(t, plane);
   await plane.until(at("child"), isGone);
   t.pass();
+});
+
+test("dependents with the same owner share one check, unless they are in another namespace", async (t) => {
+  const plane = await controlPlane(t);
+  const [kept, gone] = [await create(plane, "owner-kept"), await create(plane, "owner-gone")];
+  const createMany = (count: number, prefix: string, owner: Named, namespace?: string) =>
+    Promise.all(
+      Array.from({ length: count }, (_, i) => create(plane, `${prefix}-${i}`, [ownerOf(owner)], namespace)),
+    );
+  await createMany(60, "abandoned", gone);
+  await createMany(1_000, "kept", kept);
+  // They follow the others in key order, and an owner counts only in its own namespace.
+  await createMany(10, "kept", kept, "other");
+  await remove(plane, "owner-gone", "Background");
+  let enqueued = 0;
+  const ignore = () => {};
+  const metrics = { opened: ignore, stopped: ignore, retried: ignore, began: ignore, ended: ignore };
+  start(t, { ...plane, queueMetrics: () => ({ ...metrics, added: () => enqueued++ }) });
+  for (let i = 0; i < 60; i++) await plane.until(at(`abandoned-${i}`), isGone);
+  for (let i = 0; i < 10; i++) await plane.until(["", "configmaps", "other", `kept-${i}`], isGone);
+  const { items } = await plane.store("", "configmaps").list({ namespace: "" });
+  t.is(items.length, 1_001);
+  t.true(enqueued < 300, `${enqueued} keys were enqueued`);
 });
 
 test("stored values that can't be read are logged, and hold up no collection", async (t) => {

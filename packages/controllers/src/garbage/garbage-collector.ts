@@ -13,6 +13,7 @@ import { type ObjectName, parseGraphKey } from "./graph-key.ts";
 import { OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN, OwnerLookup } from "./owner-lookup.ts";
 import { OwnerWatch } from "./owner-watch.ts";
+import { SiblingGroups, type Siblings } from "./sibling-groups.ts";
 
 const CONCURRENCY = 20;
 /** Bound: the writes of all dependents at once would hold up, or crowd out, those of clients. */
@@ -40,11 +41,12 @@ export class GarbageCollector implements Controller {
 
   start(): void {
     const context = this.#context;
+    const groups = new SiblingGroups();
     const queue = new WorkQueue({
       metrics: this.#context.queueMetrics?.(this.name),
       clock: context.clock,
       concurrency: CONCURRENCY,
-      run: (key) => this.#sync(key),
+      run: (key) => this.#sync(key, groups.take(key)),
       failed: (object, why) => context.log("debug", "an object could not be collected yet", { object, why }),
     });
     this.#queue = queue;
@@ -54,6 +56,9 @@ export class GarbageCollector implements Controller {
       context,
       graph: this.#graph,
       due: (key) => queue.add(key),
+      ownersDue: (key, namespace, owners) => {
+        if (!groups.join(key, namespace, owners)) queue.add(key);
+      },
     });
     this.#watch.start();
   }
@@ -63,7 +68,8 @@ export class GarbageCollector implements Controller {
     await this.#queue?.stop();
   }
 
-  async #sync(key: string): Promise<undefined> {
+  async #sync(key: string, siblings: Siblings | undefined): Promise<undefined> {
+    if (siblings) await this.#checkSiblings(siblings);
     const name = parseGraphKey(key);
     if (await this.#isSettled(key, name.namespace)) return undefined;
     // Safety: before the graph has synced, an owner could appear to have no dependents.
@@ -81,6 +87,12 @@ export class GarbageCollector implements Controller {
       await this.#collect(item, ownerReferences);
     }
     return undefined;
+  }
+
+  /** Never rejects, since a retry would be without them: each then meets the failure itself. */
+  async #checkSiblings({ namespace, owners, others }: Siblings): Promise<void> {
+    if (await this.#lookup.areSolidInCache(namespace, owners).catch(() => false)) return;
+    for (const key of others) this.#queue?.add(key);
   }
 
   /** Reads the graph and the watch cache. A change that they lack arrives as an event and is handled then. */

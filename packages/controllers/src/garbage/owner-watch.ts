@@ -22,6 +22,8 @@ export interface OwnerWatchOptions {
   readonly graph: OwnerGraph;
   /** Enqueues an object. */
   readonly due: (key: string) => void;
+  /** Enqueues a dependent that is not terminating, whose owners are new. */
+  readonly ownersDue: (key: string, namespace: string, owners: readonly OwnerReference[]) => void;
 }
 
 /** Syncs the graph with the watch caches, also as resources are added and removed. */
@@ -121,7 +123,7 @@ export class OwnerWatch {
 
   #seen(resourceKey: string, object: StoredObject): void {
     if (resourceKey === CRDS) this.#watchServed();
-    const { graph, due } = this.#options;
+    const { graph, due, ownersDue } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
     const ownerReferences = object.metadataValue("ownerReferences") ?? [];
@@ -143,7 +145,8 @@ export class OwnerWatch {
       this.#waiting.set(uid, key);
       for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
     }
-    if (isDeletingDependents || finalizers.includes(ORPHAN) || ownerReferences.length > 0) due(key);
+    if (ownerReferences.length > 0 && !isTerminating) ownersDue(key, object.namespace, this.#lastOwners);
+    else if (isDeletingDependents || finalizers.includes(ORPHAN) || ownerReferences.length > 0) due(key);
   }
 
   #gone(resourceKey: string, object: StoredObject, deleted: DeletedOwner): void {
