@@ -181,7 +181,9 @@ class CrdSpecValidator {
     }
     if (isHere("subresources")) this.#scale(objectIn(version, "subresources"), at("subresources"));
     if (isHere("additionalPrinterColumns")) this.#columns(version, at("additionalPrinterColumns"));
-    if (isHere("selectableFields")) this.#selectable(version, schema, at("selectableFields"));
+    // Compat: kube-apiserver looks for the schema only at the same level as the selectable fields.
+    if (isHere("selectableFields"))
+      this.#selectable(version, isHere("schema") ? schema : undefined, at("selectableFields"));
   }
 
   #isShared(part: Part): boolean {

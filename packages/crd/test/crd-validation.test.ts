@@ -114,6 +114,27 @@ test("`$schema` is rejected, and spares a schema no other rule", (t) => {
   t.regex(errorsOf(widgets({ type: "object", $schema })).join(), /'schema' is not supported/);
 });
 
+test("selectable fields and schemas must both be the same in all versions, or both differ", (t) => {
+  const versionOf = (name: string, selected: string, more: JsonObject = {}) => {
+    const properties = { a: { type: "string" }, b: { type: "string" }, ...more };
+    const own = { name, storage: name === "v1", selectableFields: [{ jsonPath: `.spec.${selected}` }] };
+    return (widgets({ type: "object", properties }, own).spec!.versions as JsonObject[])[0]!;
+  };
+  const fieldsWith = (second: JsonObject) => {
+    const crd = widgets({});
+    crd.spec!.versions = [versionOf("v1", "a"), second];
+    return validateCrd(crd, undefined).map(({ field }) => field);
+  };
+  const more = { c: { type: "string" } };
+  t.deepEqual(fieldsWith(versionOf("v2", "a")), []);
+  t.deepEqual(fieldsWith(versionOf("v2", "b", more)), []);
+  t.deepEqual(fieldsWith(versionOf("v2", "a", more)), ["spec.selectableFields"]);
+  t.deepEqual(fieldsWith(versionOf("v2", "b")), [
+    "spec.versions[0].selectableFields",
+    "spec.versions[1].selectableFields",
+  ]);
+});
+
 function updateErrors(before: KubernetesObject, after: KubernetesObject): string {
   for (const { metadata } of [before, after]) metadata.resourceVersion = "1";
   return texts(validateCrd(after, before)).join();
