@@ -73,7 +73,8 @@ for (const [kind, rows] of Object.entries(reference.patches)) {
     for (const { input, output, error } of rows as readonly Row<PatchInput, JsonObject>[]) {
       const label = JSON.stringify(input.patch);
       const run = () => apply[kind as keyof typeof apply](cloneJson(input as never) as unknown as PatchInput);
-      if (error !== undefined) t.throws(run, { instanceOf: StatusError }, `${label}: ${error}`);
+      const message = /declared merge key|unknown patch type/.test(error ?? "") ? error! : /./;
+      if (error !== undefined) t.throws(run, { instanceOf: StatusError, message }, `${label}: ${error}`);
       else t.deepEqual(run(), output!, label);
     }
   });

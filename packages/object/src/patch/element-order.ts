@@ -4,6 +4,7 @@
  *
  *   current [a, b, c], patch order [c, d]  ->  server-only [a, b], named [c, d]  ->  [a, b, c, d]
  */
+import { goValueText } from "../go-value-text.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { objectJson } from "../object-json.ts";
 import { unclassified } from "../statuses.ts";
@@ -22,9 +23,12 @@ function identity(item: JsonValue, mergeKey: string): JsonValue | undefined {
 function requireKey(item: JsonValue, mergeKey: string): void {
   if (mergeKey === "") return;
   if (!isObject(item)) throw unclassified("expected a map[string]interface {}, but received another type");
-  if (item[mergeKey] === undefined) {
-    throw unclassified(`map: map[] does not contain declared merge key: ${mergeKey}`);
-  }
+  if (item[mergeKey] === undefined) throw noMergeKey(item, mergeKey);
+}
+
+/** The error for a list item that lacks its merge key. */
+export function noMergeKey(item: JsonObject, mergeKey: string): Error {
+  return unclassified(`map: ${goValueText(item)} does not contain declared merge key: ${mergeKey}`);
 }
 
 /** Splits `items` into those that `by` names and those that it does not. */

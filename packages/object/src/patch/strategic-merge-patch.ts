@@ -10,6 +10,7 @@
  * The order of a merged list: $setElementOrder, then the patch's, then the current one (`element-order.ts`).
  */
 
+import { goValueText } from "../go-value-text.ts";
 import { JsonSet } from "../json-set.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { objectJson } from "../object-json.ts";
@@ -17,7 +18,7 @@ import { objectJson } from "../object-json.ts";
 import { ownField, setOwn } from "../set-own.ts";
 
 import { badRequest, entityTooLarge, unclassified, unprocessable } from "../statuses.ts";
-import { checkSetOrder, orderElements, partition, positions } from "./element-order.ts";
+import { checkSetOrder, noMergeKey, orderElements, partition, positions } from "./element-order.ts";
 import { isObject } from "./json-equal.ts";
 
 /** What the patch has to know of one field. */
@@ -60,10 +61,10 @@ export function applyStrategicMergePatch(
 function mergeMap(original: JsonObject, patch: JsonObject, schema: PatchSchema): JsonObject {
   const directive = patch[DIRECTIVE];
   if (directive !== undefined) {
-    delete patch[DIRECTIVE];
-    if (directive === "replace") return patch;
     if (directive === "delete") return {};
-    throw badDirective(directive);
+    if (directive !== "replace") throw badDirective(patch);
+    delete patch[DIRECTIVE];
+    return patch;
   }
   applyRetainKeys(original, patch);
   applySetOrders(original, patch, schema);
@@ -177,12 +178,12 @@ function applyItemDirectives(
     const directive = item[DIRECTIVE];
     if (directive === undefined) items.push(item);
     else if (directive === "delete") {
-      if (item[key] === undefined) throw noMergeKey(key);
+      if (item[key] === undefined) throw noMergeKey(item, key);
       deleted ??= new JsonSet();
       deleted.add(item[key]);
     } else if (directive === "replace") replace = true;
     else if (directive === "merge") throw unclassified("merging lists cannot yet be specified in the patch");
-    else throw badDirective(directive);
+    else throw badDirective(item);
   }
   if (replace) return { base: items, items: [] };
   return { base: deleted ? current.filter((item) => !deleted.has(item[key])) : current, items };
@@ -196,7 +197,7 @@ function mergeItems(base: JsonObject[], items: JsonObject[], field: PatchField):
   let remergedValues = 0;
   for (const item of items) {
     const value = item[key];
-    if (value === undefined) throw noMergeKey(key);
+    if (value === undefined) throw noMergeKey(item, key);
     const index = places.get(value) ?? merged.length;
     const current = merged[index];
     if (patched.has(index)) {
@@ -317,10 +318,6 @@ function withoutNulls(value: JsonValue): JsonValue {
   return value;
 }
 
-function noMergeKey(key: string): Error {
-  return unclassified(`map: map[] does not contain declared merge key: ${key}`);
-}
-
-function badDirective(directive: JsonValue): Error {
-  return unclassified(`unknown patch type: ${String(directive)} in map: map[]`);
+function badDirective(map: JsonObject): Error {
+  return unclassified(`unknown patch type: ${goValueText(map[DIRECTIVE])} in map: ${goValueText(map)}`);
 }
