@@ -1,5 +1,6 @@
 import type { KubernetesObject } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
+import { settle } from "./support/faulty-kv.ts";
 import { configMap, context, openStores, pod } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
 
@@ -265,4 +266,45 @@ test("an object with more errors than are listed can only lose finalizers", asyn
   const { update } = await storedUnchecked(t, "configmaps", configMap("a", data, metadata));
   t.true("fields" in (await update((next) => Object.assign(next.data!, { "one more": "" }))));
   t.true("warnings" in (await update((next) => next.metadata.finalizers!.pop())));
+});
+
+test("concurrent updates of one object all succeed, with two transactions each at most", async (t) => {
+  const { configMaps, kv } = await openStores(t);
+  await configMaps.create(configMap("hot"), context("ns"));
+  const keys = Array.from({ length: 150 }, (_, i) => `key-${i}`);
+  const txn = kv.txn.bind(kv);
+  let txns = 0;
+  kv.txn = (...given) => {
+    txns++;
+    return txn(...given);
+  };
+  await Promise.all(keys.map((key) => configMaps.update("ns", "hot", setData(key, "x"), context("ns"))));
+  t.deepEqual(Object.keys((await configMaps.get("ns", "hot")).decode().data!).sort(), keys.toSorted());
+  t.true(txns >= keys.length && txns <= 2 * keys.length, `${txns} transactions`);
+});
+
+test("a retry that hangs, as in a webhook, holds up the next one only briefly", async (t) => {
+  const { configMaps, clock } = await openStores(t);
+  await configMaps.create(configMap("hot"), context("ns"));
+  const [hangs, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let tries = 0;
+  const hanging = async (current: KubernetesObject | undefined) => {
+    if (++tries === 2) {
+      hangs.resolve();
+      await released.promise;
+    }
+    return setData("hanging", "x")(current);
+  };
+  const [, slow, last] = [setData("first", "x"), hanging, setData("last", "x")].map((change) =>
+    configMaps.update("ns", "hot", change, context("ns")),
+  );
+  await hangs.promise;
+  await settle();
+  const keysOf = async () => Object.keys((await configMaps.get("ns", "hot")).decode().data!).sort();
+  t.deepEqual(await keysOf(), ["first"]);
+  clock.advance(250);
+  await last;
+  released.resolve();
+  await slow;
+  t.deepEqual(await keysOf(), ["first", "hanging", "last"]);
 });

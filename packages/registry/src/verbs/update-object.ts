@@ -1,8 +1,9 @@
 /**
  * UPDATE with optimistic concurrency, like kube-apiserver's GuaranteedUpdate: reads (cache first), lets the
- * caller change a copy, prepares, validates and writes; on a conflict it retries from the stored state. A
- * rejection based on a cached state is checked again on the newest one. A no-op update writes nothing, unless
- * the stored encoding is stale. Removing the last finalizer of a terminating object deletes it.
+ * caller change a copy, prepares, validates and writes; on a conflict it retries from the stored state, in
+ * turn with others that do. A rejection based on a cached state is checked again on the newest one. A no-op
+ * update writes nothing, unless the stored encoding is stale. Removing the last finalizer of a terminating
+ * object deletes it.
  */
 import {
   badRequest,
@@ -26,6 +27,7 @@ import type { CompanionWrite } from "../guarded-txn.ts";
 import { objectKey } from "../object-key.ts";
 import type { WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
+import type { RetryTurn } from "./conflict-queue.ts";
 import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
@@ -74,18 +76,28 @@ export async function updateObject(
   // A dry run has no conditional write that would detect a stale cache. That of a creation would, but only
   // after admission has charged quotas and called webhooks for an object that exists.
   if (request.context.dryRun || !origin.object) origin = await newest(environment, request);
-  for (let tries = 1; ; tries++) {
-    try {
-      const done = await attempt(environment, request, key, origin);
-      if ("object" in done) return done;
-      if (tries >= TRIES_MAX) throw conflict(environment.resource, request.name);
-      origin = { object: done.current, isNewest: true };
-    } catch (error) {
-      if (origin.isNewest || !isRejection(error)) throw error;
-      const fresh = await newest(environment, request);
-      if (fresh.object?.revision === origin.object?.revision) throw error;
-      origin = fresh;
+  let turn: RetryTurn | undefined;
+  try {
+    for (let tries = 1; ; tries++) {
+      try {
+        const done = await attempt(environment, request, key, origin);
+        if ("object" in done) return done;
+        if (tries >= TRIES_MAX) throw conflict(environment.resource, request.name);
+        origin = { object: done.current, isNewest: true };
+      } catch (error) {
+        if (origin.isNewest || !isRejection(error)) throw error;
+        const fresh = await newest(environment, request);
+        if (fresh.object?.revision === origin.object?.revision) throw error;
+        origin = fresh;
+      }
+      if (turn) continue;
+      turn = await environment.conflicts.takeTurn(key);
+      if (!turn.hasWaited) continue;
+      request.context.requireTime?.();
+      origin = await newest(environment, request);
     }
+  } finally {
+    turn?.end();
   }
 }
 

@@ -9,6 +9,7 @@ import type { CompanionWrite } from "../guarded-txn.ts";
 import type { ObjectReader } from "../object-reader.ts";
 import type { ObjectWriter } from "../object-writer.ts";
 import type { DeleteOptions, WriteContext } from "../resource-store.ts";
+import type { ConflictQueue } from "./conflict-queue.ts";
 
 /** What a kind does beyond its pure strategy. */
 export interface KindHooks {
@@ -45,6 +46,7 @@ export interface WriteEnvironment {
   readonly hooks: KindHooks;
   readonly reader: ObjectReader;
   readonly writer: ObjectWriter;
+  readonly conflicts: ConflictQueue;
   readonly clock: Clock;
   readonly random: Random;
   /**
