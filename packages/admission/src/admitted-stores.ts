@@ -32,8 +32,9 @@ export function admittedStores(stores: ObjectStores, admission: FindAdmission, u
       return stores.revision;
     },
     findRevisionAt: (wallMs, resource) => stores.findRevisionAt(wallMs, resource),
-    ageMs: () => stores.ageMs(),
-    latest: () => stores.latest(),
+    ageMs: (resource) => stores.ageMs(resource),
+    outageMs: (resource) => stores.outageMs(resource),
+    latest: (resource) => stores.latest(resource),
     alignCaches: () => stores.alignCaches(),
     image: () => stores.image(),
     ready: () => stores.ready(),

@@ -5,6 +5,7 @@
 import type { Timer } from "@quorate/base";
 import { parseFieldSelector } from "@quorate/object";
 import { ObjectInformer, type StoredObject } from "@quorate/registry";
+import type { ResourceTable } from "@quorate/schema";
 import type { Lease } from "@quorate/schema/api/coordination/v1";
 import type { Controller, ControllerContext } from "./controller.ts";
 import { LeaderControllers } from "./leader-controllers.ts";
@@ -12,6 +13,7 @@ import { LeaderControllers } from "./leader-controllers.ts";
 const LEASE = "metadata.namespace=kube-system,metadata.name=kube-controller-manager";
 /** Bound: longer timers overflow. */
 const PAUSE_MS_MAX = 86_400_000;
+const CONFIRM_RETRY_MS = 1_000;
 
 /** Pauses its controllers until the Lease is released, or is not renewed for twice its duration. */
 export class StandbyControllers implements Controller {
@@ -19,6 +21,7 @@ export class StandbyControllers implements Controller {
   readonly #context: ControllerContext;
   readonly #names: string;
   readonly #controllers: LeaderControllers;
+  readonly #leases: ResourceTable;
   readonly #informer: ObjectInformer;
   readonly #turn = { isLeader: false, onChange: (changed: () => void) => this.#subscribe(changed) };
   #changed: (() => void) | undefined;
@@ -33,6 +36,7 @@ export class StandbyControllers implements Controller {
       if (level !== "info") log(level, ...line);
     });
     const store = stores.store("coordination.k8s.io", "leases");
+    this.#leases = store.resource;
     this.#informer = new ObjectInformer(
       { store, clock, log, fieldSelector: parseFieldSelector(LEASE), skipsUnreadable: true },
       { seen: (lease, previous) => this.#observe(lease, previous), gone: () => this.#resume() },
@@ -71,9 +75,23 @@ export class StandbyControllers implements Controller {
     if (holderIdentity && pauseMs > 0) {
       if (this.#expiry) this.#expiry.cancel();
       else log("info", "kube-controller-manager holds its Lease: pausing", { controllers: this.#names });
-      this.#expiry = clock.setTimer(Math.min(pauseMs, PAUSE_MS_MAX), () => this.#resume());
+      this.#expiry = clock.setTimer(Math.min(pauseMs, PAUSE_MS_MAX), () => void this.#confirmExpiry());
       this.#run(false);
     } else this.#resume();
+  }
+
+  /** A cache that is cut off from the store of Leases sees no renewals either. */
+  async #confirmExpiry(): Promise<void> {
+    const { stores, clock } = this.#context;
+    const expiry = this.#expiry;
+    const isCurrent = await stores.latest(this.#leases).then(
+      () => true,
+      () => false,
+    );
+    this.#informer.pull();
+    if (this.#expiry !== expiry) return;
+    if (isCurrent) this.#resume();
+    else this.#expiry = clock.setTimer(CONFIRM_RETRY_MS, () => void this.#confirmExpiry());
   }
 
   #resume(): void {

@@ -1,4 +1,6 @@
 import { EventEmitter, once } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { ManualClock } from "@quorate/base";
 import test from "ava";
 import { CONTROLLER_NAMES, selectControllers } from "../src/controller-selection.ts";
 import { StandbyControllers } from "../src/standby-controllers.ts";
@@ -58,4 +60,34 @@ test("controllers pause while kube-controller-manager renews its Lease, by any c
   await after("start", () => write({ leaseDurationSeconds: 1 }));
   await standby.stop();
   t.is(calls.at(-1), "stop");
+});
+
+test("controllers stay paused while the store can't confirm that the Lease has expired", async (t) => {
+  const plane = await controlPlane(t);
+  const clock = new ManualClock(Date.UTC(2026, 0, 1));
+  await plane.create("coordination.k8s.io", "leases", {
+    kind: "Lease",
+    apiVersion: "coordination.k8s.io/v1",
+    metadata: { name: "kube-controller-manager", namespace: "kube-system" },
+    spec: { holderIdentity: "a", leaseDurationSeconds: 15, renewTime: "2026-01-01T00:00:00.000000Z" },
+  });
+  const events = new EventEmitter();
+  const calls: string[] = [];
+  const standby = new StandbyControllers({ ...plane, clock, log: () => events.emit("log") }, [
+    { name: "one", start: () => void events.emit("start", calls.push("start")), stop: async () => {} },
+  ]);
+  t.teardown(() => standby.stop());
+  await Promise.all([once(events, "log"), standby.start()]);
+  const latest = plane.stores.latest;
+  plane.stores.latest = async (resource) => {
+    calls.push(`no ${resource?.resource}`);
+    throw new Error("cut off");
+  };
+  for (const ms of [30_000, 1_000]) {
+    clock.advance(ms);
+    await nextTurn();
+  }
+  plane.stores.latest = latest;
+  await Promise.all([once(events, "start"), clock.advance(1_000)]);
+  t.deepEqual(calls, ["no leases", "no leases", "start"]);
 });

@@ -405,7 +405,7 @@ test("a foreground deletion ends when its last blocker's CRD is gone", async (t)
 test("the owner graph has not synced before it has the objects of a new CRD", async (t) => {
   const plane = await controlPlane(t);
   const graph = new OwnerGraph();
-  const watch = new OwnerWatch({ context: plane, graph, due() {} });
+  const watch = new OwnerWatch({ context: plane, graph, due() {}, ownersDue() {} });
   // Its informer of CRDs is not woken.
   onNextWatch(plane, (opened) => Object.assign(opened, { onReady() {} }));
   watch.start();
