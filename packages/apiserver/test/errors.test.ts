@@ -145,6 +145,12 @@ test("unknown and duplicate fields are warnings, a 400 for the strict, or nothin
   t.is(ignored.headers["warning"], undefined);
 });
 
+test("resourceVersion=00 means any version, as 0 does", async (t) => {
+  const { json } = await t.context.admin.get("/api/v1/namespaces?resourceVersion=00&limit=100");
+  t.true(Number(json.metadata.resourceVersion) > 0);
+  t.true(json.items.length > 0);
+});
+
 test("bad options name the option", async (t) => {
   const { admin } = t.context;
   isFailure(t, await admin.get(`${CONFIG_MAPS}?limit=many`), 400, "BadRequest");

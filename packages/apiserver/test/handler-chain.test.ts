@@ -1,5 +1,6 @@
 import { ManualClock } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
+import { builtinSchema } from "@quorate/kinds";
 import test from "ava";
 import type { Filter } from "../src/chain/filter.ts";
 import { HandlerChain } from "../src/chain/handler-chain.ts";
@@ -34,7 +35,10 @@ test("what fails at a request's end breaks off that request only", async (t) => 
     },
   };
   const chain = new HandlerChain(
-    new PanicGuard((_level, _message, fields) => logged.push(String(fields?.error).split("\n")[0]!)),
+    new PanicGuard(
+      (_level, _message, fields) => logged.push(String(fields?.error).split("\n")[0]!),
+      builtinSchema(),
+    ),
     [failing],
   );
   const request = brokenRequest(() => aborted++);

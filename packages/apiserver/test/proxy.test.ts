@@ -7,6 +7,7 @@ import { Duplex } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { connect as connectSecure } from "node:tls";
 import { SystemClock } from "@quorate/base";
+import { builtinSchema } from "@quorate/kinds";
 import anyTest, { type TestFn } from "ava";
 import { WebSocket, WebSocketServer } from "ws";
 import { SecureListener } from "../src/connection/secure-listener.ts";
@@ -70,7 +71,9 @@ async function proxied(
     exchange.auditId = "audited";
     exchange.deadlineAt = 60_000;
     last = exchange;
-    forward(exchange, backend, { path: request.url }).catch((error) => sendStatus(exchange, error));
+    forward(exchange, backend, { path: request.url }).catch((error) =>
+      sendStatus(exchange, error, builtinSchema()),
+    );
   });
   const url = `https://127.0.0.1:${await door.listen("127.0.0.1", 0)}`;
   const client = new ApiClient(url, ca.cert);

@@ -38,6 +38,19 @@ test("protobuf goes in and comes out with the same content as JSON", async (t) =
   t.is((decoded.items as unknown[]).length, 1);
 });
 
+test("a protobuf client gets errors in protobuf", async (t) => {
+  const { admin } = t.context;
+  for (const [method, path, body] of [
+    ["GET", `${PODS}/absent`, undefined],
+    ["POST", PODS, { ...pod("invalid"), spec: {} }],
+  ] as const) {
+    const { status, json } = await admin.request(method, path, body);
+    const binary = await admin.request(method, path, body, { accept: `${PROTOBUF},application/json` });
+    t.like(binary, { status, headers: { "content-type": PROTOBUF } });
+    t.deepEqual(decodeProtobuf(schema, binary.bytes), json);
+  }
+});
+
 test("an object that a protobuf client has written is the same to every reader and writer", async (t) => {
   const { admin, started } = t.context;
   const path = `${PODS}/stored`;

@@ -104,10 +104,12 @@ test("an eviction deletes a pod, unless its budget allows no disruption", async 
   });
   const early = await admin.post(`${PODS}/guarded/eviction`, eviction("guarded"));
   t.is(early.status, 429, "the budget's state is not known yet");
+  t.is(early.headers["retry-after"], "10");
   const status = { observedGeneration: 1, disruptionsAllowed: 0, desiredHealthy: 1, currentHealthy: 1 };
   await admin.patch(`${BUDGETS}/guard/status`, "merge", { status });
   const refused = await admin.post(`${PODS}/guarded/eviction`, eviction("guarded"));
   t.is(refused.status, 429);
+  t.is(refused.headers["retry-after"], undefined, "client-go would repeat it ten times before it returns");
   const [cause] = refused.json.details.causes;
   t.deepEqual(cause, {
     reason: "DisruptionBudget",

@@ -229,7 +229,7 @@ export function serverTimeout(resource: ResourceRef, operation: string, retryAft
   return fail(500, "ServerTimeout", message, detailsOf(resource, operation, { retryAfterSeconds }));
 }
 
-/** 429 with a Retry-After. */
+/** 429, with a Retry-After unless that is 0. */
 export function tooManyRequests(message: string, retryAfterSeconds: number): StatusError {
   return fail(429, "TooManyRequests", message, retryAfterSeconds > 0 ? { retryAfterSeconds } : {});
 }

@@ -66,7 +66,7 @@ export async function defaultChain(
   const metrics = new AuthenticationMetrics(registry);
   const openPaths = new Set(options.endpoints?.filter(({ isOpen }) => isOpen).map(({ path }) => path));
   const authentication = { authenticator, certificates, metrics, clock, log, requestHeaders, openPaths };
-  const guard = new PanicGuard(log); // WithPanicRecovery, around all filters
+  const guard = new PanicGuard(log, api.schema); // WithPanicRecovery, around all filters
   const filters = [
     new RequestInfoFilter(options.schema), // WithRequestInfo
     auditIdFilter, // WithAuditInit

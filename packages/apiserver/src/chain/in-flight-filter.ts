@@ -5,6 +5,7 @@
  */
 import { type Clock, PassingMap, type Timer } from "@quorate/base";
 import { serviceUnavailable, timeout, tooManyRequests } from "@quorate/object";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { Exchange } from "../exchange.ts";
 import { sendStatus } from "../response/send-status.ts";
 import type { Filter } from "./filter.ts";
@@ -17,6 +18,7 @@ const RETRY_AFTER_SECONDS = 5;
 /** Holds an exchange from its arrival until it is finished. */
 export class InFlightFilter implements Filter {
   readonly #clock: Clock;
+  readonly #schema: SchemaRegistry;
   readonly #exchanges = new PassingMap<Exchange>();
   /** Those that a sweep has found without a deadline; they are no longer among `#exchanges`. */
   readonly #longRunning = new Set<Exchange>();
@@ -26,9 +28,10 @@ export class InFlightFilter implements Filter {
   #whenIdle: (() => void) | undefined;
 
   /** `sendsRetryAfter`: during shutdown new requests get a 429 instead of a 503. */
-  constructor(clock: Clock, sendsRetryAfter = false) {
+  constructor(clock: Clock, schema: SchemaRegistry, sendsRetryAfter = false) {
     this.#sendsRetryAfter = sendsRetryAfter;
     this.#clock = clock;
+    this.#schema = schema;
   }
 
   get size(): number {
@@ -79,7 +82,7 @@ export class InFlightFilter implements Filter {
     this.#sweep = undefined;
     const now = this.#clock.now();
     for (const exchange of this.#exchanges.values()) {
-      if (now >= exchange.deadlineAt) expire(exchange);
+      if (now >= exchange.deadlineAt) expire(exchange, this.#schema);
       else if (exchange.deadlineAt === Number.POSITIVE_INFINITY) {
         // Safety: a deadline is set in the turn in which the request arrives, or never.
         this.#exchanges.delete(exchange.serial);
@@ -91,14 +94,14 @@ export class InFlightFilter implements Filter {
 }
 
 /** Before the response has begun: 504. After that the stream is reset, so that it can't look complete. */
-function expire(exchange: Exchange): void {
+function expire(exchange: Exchange, schema: SchemaRegistry): void {
   exchange.deadlineAt = Number.POSITIVE_INFINITY;
   if (!exchange.isClosed) exchange.terminatedWith = 504;
   if (exchange.hasResponded) {
     if (!exchange.isClosed) exchange.abort();
     return;
   }
-  sendStatus(exchange, timeout("request did not complete within the allotted timeout"));
+  sendStatus(exchange, timeout("request did not complete within the allotted timeout"), schema);
   exchange.request.refuseBody();
 }
 

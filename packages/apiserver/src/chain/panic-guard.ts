@@ -4,15 +4,18 @@
  */
 import { type Log, messageOf } from "@quorate/base";
 import { internalError, StatusError } from "@quorate/object";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { Exchange } from "../exchange.ts";
 import { sendStatus } from "../response/send-status.ts";
 
 /** The last error handler: afterwards the exchange has a response. It never throws. */
 export class PanicGuard {
   readonly #log: Log;
+  readonly #schema: SchemaRegistry;
 
-  constructor(log: Log) {
+  constructor(log: Log, schema: SchemaRegistry) {
     this.#log = log;
+    this.#schema = schema;
   }
 
   /** The rest of the request's body is rejected. */
@@ -34,11 +37,11 @@ export class PanicGuard {
       return;
     }
     if (error instanceof StatusError) {
-      sendStatus(exchange, error);
+      sendStatus(exchange, error, this.#schema);
       return;
     }
     this.#report(exchange, error);
-    sendStatus(exchange, internalError(messageOf(error), { cause: error }));
+    sendStatus(exchange, internalError(messageOf(error), { cause: error }), this.#schema);
   }
 
   #report(exchange: Exchange, error: unknown): void {

@@ -168,10 +168,8 @@ type RevisionFinder = Pick<ObjectStores, "findRevisionAt">;
 export function parseReadPoint(query: RequestQuery): ReadPoint | undefined {
   const asOf = parseAsOf(query);
   if (asOf !== "") return { resourceVersion: asOf, resourceVersionMatch: "Exact" };
-  const resourceVersion = query.text1("resourceVersion");
-  if (resourceVersion === "") return undefined;
-  checkResourceVersion(resourceVersion);
-  return { resourceVersion };
+  const resourceVersion = parseResourceVersion(query);
+  return resourceVersion === undefined ? undefined : { resourceVersion };
 }
 
 /**
@@ -200,13 +198,11 @@ function parseSelection(query: RequestQuery, resource: ResourceTable, name = "")
   const fields = parseFieldSelector(query.text1("fieldSelector"));
   const given = fields.isEverything ? fields : requireKnownFields(fields, resource);
   const known = name === "" ? given : restrictToName(given, name);
-  const resourceVersion = query.text1("resourceVersion");
   const match = query.text1("resourceVersionMatch") as Match;
-  if (resourceVersion !== "") checkResourceVersion(resourceVersion);
   return {
     labelSelector: labels.isEverything ? undefined : labels,
     fieldSelector: known.isEverything ? undefined : known,
-    resourceVersion: resourceVersion === "" ? undefined : resourceVersion,
+    resourceVersion: parseResourceVersion(query),
     resourceVersionMatch: match === "" ? undefined : match,
   };
 }
@@ -239,6 +235,14 @@ function requireKnownFields(selector: FieldSelector, resource: ResourceTable): F
     throw badRequest(`field label not supported${subject}: ${field}`);
   });
   return new FieldSelector(requirements);
+}
+
+/** Undefined if absent. Every spelling of zero becomes "0", which means any version and not the first. */
+function parseResourceVersion(query: RequestQuery): string | undefined {
+  const text = query.text1("resourceVersion");
+  if (text === "") return undefined;
+  checkResourceVersion(text);
+  return Number(text) === 0 ? "0" : text;
 }
 
 function checkResourceVersion(text: string): void {

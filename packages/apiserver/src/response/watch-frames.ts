@@ -17,9 +17,9 @@ import {
 import { type FrameEncoder, LARGE_EVENT_BYTES } from "../verbs/watch-writer.ts";
 import type { MediaType } from "./media-type.ts";
 import { PARTIAL, partialJson, type ResourceCodec } from "./resource-codec.ts";
+import { STATUS_KIND } from "./send-status.ts";
 import { rowTable, type TableOptions } from "./table-chunks.ts";
 
-const STATUS: GroupVersionKind = { group: "", version: "v1", kind: "Status" };
 /** Bound: cached protobuf heads of one encoder and event type. */
 const HEADS_MAX = 256;
 const END = Buffer.from("}\n");
@@ -112,7 +112,8 @@ function protobufHeads(kind: GroupVersionKind): (type: WatchEventType, message: 
 function errorFrame(schema: SchemaRegistry, event: WatchEvent, encoding: MediaType["encoding"]): Buffer {
   if (encoding !== "protobuf") return jsonFrame("ERROR", event.object.json);
   const status = event.object.decode() as unknown as JsonObject;
-  return encodeWatchFrame("ERROR", STATUS, unwrapProtobuf(encodeProtobuf(schema, STATUS, status)).message);
+  const { message } = unwrapProtobuf(encodeProtobuf(schema, STATUS_KIND, status));
+  return encodeWatchFrame("ERROR", STATUS_KIND, message);
 }
 
 /** Compat: only the first table of a stream has the column definitions. */

@@ -6,7 +6,7 @@ import { forbiddenAccess, type JsonObject, success } from "@quorate/object";
 import type { WriteContext } from "@quorate/registry";
 import type { ResourceRequest } from "../resource-request.ts";
 import type { MediaType } from "../response/media-type.ts";
-import { STATUS_KIND } from "./send-success.ts";
+import { STATUS_KIND } from "../response/send-status.ts";
 
 const VERB = "unsafe-delete-ignore-read-errors";
 

@@ -22,9 +22,9 @@ import {
 } from "../request/delete-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
+import { STATUS_KIND } from "../response/send-status.ts";
 import { type WriteKind, writeContext } from "./admit.ts";
 import { deleteUnsafely } from "./delete-unsafely.ts";
-import { STATUS_KIND } from "./send-success.ts";
 
 const DELETE_OPTIONS: GroupVersionKind = { group: "meta.k8s.io", version: "v1", kind: "DeleteOptions" };
 

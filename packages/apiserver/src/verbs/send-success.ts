@@ -1,10 +1,8 @@
 /** The response of an action that creates no object: a Success Status. */
-import type { GroupVersionKind, JsonObject } from "@quorate/object";
+import type { JsonObject } from "@quorate/object";
 import type { ResourceRequest } from "../resource-request.ts";
 import type { MediaType } from "../response/media-type.ts";
-
-/** The kind of a Status. */
-export const STATUS_KIND: GroupVersionKind = { group: "", version: "v1", kind: "Status" };
+import { STATUS_KIND } from "../response/send-status.ts";
 
 /** 201, as kube-apiserver responds to a create of a subresource of the object at `revision`. */
 export function sendSuccess(request: ResourceRequest, media: MediaType, revision: number): void {
