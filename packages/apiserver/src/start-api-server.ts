@@ -35,6 +35,7 @@ import { RequestRecords } from "./timing/request-records.ts";
 import { connectThroughKubelets } from "./tunnel/connect-through-kubelets.ts";
 import { DEFAULT_KUBELET_SETTINGS } from "./tunnel/kubelet-settings.ts";
 import { dial, Kubelets } from "./tunnel/kubelets.ts";
+import { StaleWatchGuard } from "./verbs/stale-watch-guard.ts";
 import { WatchTracker } from "./verbs/watch-tracker.ts";
 
 /** The dial timeout for pods. */
@@ -53,10 +54,12 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   let { tls } = options;
   const services = new ApiServices(options.stores, clock, log);
   measureApiServices(registry, services);
-  const api = makeApi({ options, limits, log, registry, services, proxyClient: () => tls.proxyClient });
+  const connections = new ConnectionTimes(clock);
+  const proxyClient = () => tls.proxyClient;
+  const api = makeApi({ options, limits, log, registry, services, connections, proxyClient });
   options.admission.measure?.(registry);
   options.authenticator.measure?.(registry);
-  const inFlight = new InFlightFilter(clock, limits.shutdownSendsRetryAfter);
+  const inFlight = new InFlightFilter(clock, api.schema, limits.shutdownSendsRetryAfter);
   const lifecycle = new ServerLifecycle(clock, inFlight, api.watches, limits);
   const healthMetrics = new HealthMetrics();
   const registries = { metrics: registry, slis: healthMetrics.registry };
@@ -86,7 +89,6 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const collectRequests = options.collectRequests ?? (() => Promise.resolve(requests()));
   const activity = new ActivityFilter(clock);
   const collectActivity = options.collectActivity ?? (() => Promise.resolve(activity.look()));
-  const connections = new ConnectionTimes(clock);
   const certificates = new ConnectionCertificates(options.tls, options.revocations);
   const flows = await startFlows({ stores: options.stores, clock, log, registry, limits });
   const ownFlows = () => flows && flowView(flows.control, clock);
@@ -112,7 +114,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   });
   address = withPort(options.externalHost ?? options.listen.host, port);
   const running = lifecycle.run(listener, options.listen.host, port);
+  api.staleWatches.start();
   void running.ended.then(() => {
+    api.staleWatches.stop();
     flows?.stop();
     services.stop();
     api.backends.close();
@@ -148,6 +152,7 @@ async function cborReader({ bodyBytesMax }: Limits): Promise<(request: RequestSt
 
 interface ApiDependencies {
   readonly services: ApiServices;
+  readonly connections: ConnectionTimes;
   readonly proxyClient: () => ProxyClient | undefined;
   readonly options: ApiServerOptions;
   readonly limits: Limits;
@@ -155,7 +160,8 @@ interface ApiDependencies {
   readonly registry: MetricsRegistry;
 }
 
-function makeApi({ options, limits, log, registry, services, proxyClient }: ApiDependencies): Api {
+function makeApi(dependencies: ApiDependencies): Api {
+  const { options, limits, log, registry, services, connections, proxyClient } = dependencies;
   const { schema, stores, admission, authorizer, clock, random, proxying: settings = {} } = options;
   const watches = new WatchTracker(clock);
   const egress = egressConnect(options.egress);
@@ -174,6 +180,7 @@ function makeApi({ options, limits, log, registry, services, proxyClient }: ApiD
     tokens: options.tokens,
     representation: new Representation(schema, clock, limits.gzipThresholdBytes),
     watches,
+    staleWatches: new StaleWatchGuard({ stores, watches, connections, clock, log }),
     watchMetrics: new WatchMetrics(registry),
     tunnelMetrics: new TunnelMetrics(registry),
     deprecatedApis: new DeprecatedApis(registry, options.observeOutdatedApi),

@@ -11,10 +11,12 @@ export class ApiError extends Error {
   /**
    * @param {number} code
    * @param {string} message
+   * @param {number} [retryAfterMs]
    */
-  constructor(code, message) {
+  constructor(code, message, retryAfterMs = 0) {
     super(message);
     this.code = code;
+    this.retryAfterMs = retryAfterMs;
   }
 }
 
@@ -52,7 +54,8 @@ export async function ask(path, { accept = "application/json", method = "GET", b
   } catch {
     // Not a Status: the body is the message.
   }
-  throw new ApiError(response.status, status.message ?? (text || `code ${response.status}`));
+  const retryAfterMs = 1000 * (Number(response.headers.get("retry-after")) || 0);
+  throw new ApiError(response.status, status.message ?? (text || `code ${response.status}`), retryAfterMs);
 }
 
 /**
@@ -132,12 +135,14 @@ export async function readLines(path, options, seen) {
  */
 export async function repeat(signal, pauseMs, act) {
   while (!signal.aborted) {
+    let waitMs = pauseMs;
     try {
       await act();
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof ApiError && error.code < 500 && ![410, 429].includes(error.code)) throw error;
+      if (error instanceof ApiError) waitMs = Math.max(pauseMs, error.retryAfterMs);
     }
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    await new Promise((resolve) => setTimeout(resolve, waitMs));
   }
 }

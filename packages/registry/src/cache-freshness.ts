@@ -44,11 +44,15 @@ export class CacheFreshness {
    * periodically and does not wait for it.
    */
   ageMs(): number {
+    return this.outageMs() >= NO_QUORUM_MS ? this.#clock.now() - this.#confirmedAt : 0;
+  }
+
+  /** For how long the store has been asked without a response. It probes as `ageMs` does. */
+  outageMs(): number {
     const now = this.#clock.now();
     if (now - this.#confirmedAt < CONFIRMED_MS) return 0;
     if (this.#roundsUnderWay === 0) this.latest().catch(() => undefined);
-    const isDoubted = this.#pendingSince !== undefined && now - this.#pendingSince >= NO_QUORUM_MS;
-    return isDoubted ? now - this.#confirmedAt : 0;
+    return now - (this.#pendingSince ?? now);
   }
 
   /** Resolves when the caches hold everything acknowledged before the call; throws 503 or 504 on failure. */

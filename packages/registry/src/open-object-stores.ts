@@ -160,8 +160,13 @@ class KvObjectStores implements ObjectStores {
     return this.#backendOf(keyPrefix).feed.findRevisionAt(wallMs);
   }
 
-  ageMs(): number {
-    return this.#ofRoles.freshness.ageMs();
+  ageMs(resource?: ResourceTable): number {
+    return (resource ? this.#backendOf(resource.keyPrefix) : this.#ofRoles).freshness.ageMs();
+  }
+
+  outageMs(resource?: ResourceTable): number {
+    if (resource) return this.#backendOf(resource.keyPrefix).freshness.outageMs();
+    return Math.max(...this.#backends.map(({ freshness }) => freshness.outageMs()));
   }
 
   async latest(resource?: ResourceTable): Promise<void> {

@@ -253,8 +253,13 @@ export interface ObjectStores {
   readonly revision: number;
   /** The revision that a resource's cache had at a time; undefined if that is before it was loaded. */
   findRevisionAt(wallMs: number, resource: ResourceTable): number | undefined;
-  /** How stale the caches of RBAC may be, in milliseconds: 0 while the store responds. */
-  ageMs(): number;
+  /** How stale a resource's cache may be, by default those of RBAC: 0 while its Kv responds. */
+  ageMs(resource?: ResourceTable): number;
+  /**
+   * For how long a resource's Kv has been asked without a response; without a resource, the longest of all
+   * Kvs. Each call probes them, at most once a second, and does not wait.
+   */
+  outageMs(resource?: ResourceTable): number;
   /**
    * Resolves once the caches of a resource's Kv have every write acknowledged so far. The default is the main
    * Kv, which holds CRDs.

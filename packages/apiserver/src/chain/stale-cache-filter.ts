@@ -1,6 +1,6 @@
 /**
  * Adds a Warning while this member has lost quorum: it still serves from its caches, including roles and
- * bindings, which grow stale.
+ * bindings, which grow stale. With --etcd-servers-overrides that may be true of one resource only.
  *
  * Deviation: kube-apiserver authorizes with stale roles silently.
  */
@@ -17,9 +17,11 @@ export class StaleCacheFilter implements Filter {
   }
 
   apply(exchange: Exchange): void {
-    const ageMs = this.#stores.ageMs();
+    const { resource } = exchange;
+    const ofRoles = this.#stores.ageMs();
+    const ageMs = ofRoles || (resource ? this.#stores.ageMs(resource) : 0);
     if (ageMs === 0) return;
-    const seconds = Math.ceil(ageMs / 1_000);
-    exchange.warn(`no quorum: this member's caches, including roles, may be ${seconds} s old`);
+    const stale = ofRoles ? "caches, including roles," : `cache of ${resource!.resource}`;
+    exchange.warn(`no quorum: this member's ${stale} may be ${Math.ceil(ageMs / 1_000)} s old`);
   }
 }

@@ -2,6 +2,7 @@
  * What a server keeps of a watch request while the watch is open: its accounts, and the way back into the
  * filter chain. A large cluster has a hundred thousand, so it is one object, without closures or promises.
  */
+import type { ResourceTable } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import type { Exchange, OpenResponse, ResponseEnded } from "../exchange.ts";
 import type { ResourceWatchMetrics } from "../metrics/watch-metrics.ts";
@@ -20,6 +21,10 @@ export class OpenWatch implements WatchObserver, OpenResponse {
     this.#api = api;
     this.#exchange = exchange;
     this.#metrics = metrics;
+  }
+
+  get resource(): ResourceTable | undefined {
+    return this.#exchange.resource;
   }
 
   sent(events: number, bytes: number): void {

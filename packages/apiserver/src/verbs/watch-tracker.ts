@@ -6,6 +6,7 @@
  * Connections are filed by the tick at which they are next due, and a tick touches no others.
  */
 import type { Clock, Timer } from "@quorate/base";
+import type { ResourceTable } from "@quorate/schema";
 
 const TICK_MS = 250;
 const ENDING_STEP_MS = 100;
@@ -19,6 +20,8 @@ const VISITED_MAX = 1_024;
 
 /** A watch as the tracker sees it. */
 export interface TrackedWatch {
+  /** Absent if an aggregated API server serves it. */
+  readonly resource?: ResourceTable | undefined;
   requestBookmark(): void;
   /** Closes the stream cleanly: clients resume from their last resourceVersion. */
   end(): void;
@@ -87,6 +90,16 @@ export class WatchTracker {
     if (group.watches.size > 0) return;
     this.#byConnection.delete(group.connection);
     this.#unfile(group);
+  }
+
+  /** Makes the chosen watches time out with the next tick. */
+  expire(isChosen: (watch: TrackedWatch) => boolean): void {
+    const next = Math.floor(this.#clock.now() / TICK_MS) + 1;
+    for (const [watch, group] of this.#groupOf) {
+      if (!isChosen(watch)) continue;
+      group.watches.set(watch, next);
+      if (next < group.dueAt) this.#file(group, next);
+    }
   }
 
   /**

@@ -5,6 +5,7 @@
 
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
 import { afterTimeSlice, type ByteSource, type ObjectWatch, type WatchEvent } from "@quorate/registry";
+import type { ResourceTable } from "@quorate/schema";
 import { bulkLane } from "../response/bulk-lane.ts";
 import { ChunkWriter } from "../response/chunk-writer.ts";
 import { joinFrames } from "./join-frames.ts";
@@ -25,6 +26,7 @@ export type FrameEncoder = (event: WatchEvent, parts: ByteSource[]) => void;
 
 /** Is notified of what a stream sends and when it ends. */
 export interface WatchObserver {
+  readonly resource?: ResourceTable | undefined;
   sent(events: number, bytes: number): void;
   /** Called once, when the cursor has no more events for the first time. */
   caughtUp(): void;
@@ -53,6 +55,10 @@ export class WatchWriter implements TrackedWatch {
     this.#observer = observer;
     sink.on("drain", this.#pump);
     sink.on("close", this.#close);
+  }
+
+  get resource(): ResourceTable | undefined {
+    return this.#observer.resource;
   }
 
   /** `initialEventsSent` is called after the bookmark that ends a watch list's initial events. */
