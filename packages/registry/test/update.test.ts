@@ -1,5 +1,6 @@
 import type { KubernetesObject } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
+import { Pacer } from "../src/pacer.ts";
 import { settle } from "./support/faulty-kv.ts";
 import { configMap, context, openStores, pod } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
@@ -268,9 +269,10 @@ test("an object with more errors than are listed can only lose finalizers", asyn
   t.true("warnings" in (await update((next) => next.metadata.finalizers!.pop())));
 });
 
-test("concurrent updates of one object all succeed, with two transactions each at most", async (t) => {
+/** The transactions of 150 concurrent updates of one object, all of which must succeed. */
+async function txnsOfHotObject(t: ExecutionContext, bytes: number): Promise<number> {
   const { configMaps, kv } = await openStores(t);
-  await configMaps.create(configMap("hot"), context("ns"));
+  await configMaps.create(configMap("hot", { filler: "x".repeat(bytes) }), context("ns"));
   const keys = Array.from({ length: 150 }, (_, i) => `key-${i}`);
   const txn = kv.txn.bind(kv);
   let txns = 0;
@@ -278,9 +280,17 @@ test("concurrent updates of one object all succeed, with two transactions each a
     txns++;
     return txn(...given);
   };
-  await Promise.all(keys.map((key) => configMaps.update("ns", "hot", setData(key, "x"), context("ns"))));
-  t.deepEqual(Object.keys((await configMaps.get("ns", "hot")).decode().data!).sort(), keys.toSorted());
-  t.true(txns >= keys.length && txns <= 2 * keys.length, `${txns} transactions`);
+  const update = (key: string) =>
+    configMaps.update("ns", "hot", setData(key, "x"), context("ns", "", { pacer: new Pacer() }));
+  await Promise.all(keys.map(update));
+  const { data } = (await configMaps.get("ns", "hot")).decode();
+  t.like(data, Object.fromEntries(keys.map((key) => [key, "x"])));
+  return txns;
+}
+
+test("concurrent updates of one object meet one conflict each, and none if it is large", async (t) => {
+  t.is(await txnsOfHotObject(t, 10), 150 + 149);
+  t.is(await txnsOfHotObject(t, 40_000), 150);
 });
 
 test("a retry that hangs, as in a webhook, holds up the next one only briefly", async (t) => {

@@ -1,6 +1,6 @@
 /**
- * Lets the updates of one object that have met a conflict retry one after another. If all retried at once,
- * only one of each round would succeed: n concurrent patches would cost n² / 2 transactions, each with the
+ * Lets updates of one object run one after another: those that have met a conflict, and large ones. Of all
+ * that run at once only one succeeds, so n concurrent patches would cost n² / 2 transactions, each with the
  * whole object in the Raft log, ahead of the writes of all other objects.
  */
 import type { Clock } from "@quorate/base";
@@ -9,7 +9,7 @@ import type { Clock } from "@quorate/base";
 const TURN_MS_MAX = 250;
 
 /** An update's turn. */
-export interface RetryTurn {
+export interface UpdateTurn {
   /** Whether others came first, which may have changed the object. */
   readonly hasWaited: boolean;
   /** May be called more than once. */
@@ -27,7 +27,7 @@ export class ConflictQueue {
   }
 
   /** Resolves once the turns of all earlier callers for this key have ended. */
-  async takeTurn(key: string): Promise<RetryTurn> {
+  async takeTurn(key: string): Promise<UpdateTurn> {
     const before = this.#last.get(key);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#last.set(key, promise);

@@ -27,7 +27,7 @@ import type { CompanionWrite } from "../guarded-txn.ts";
 import { objectKey } from "../object-key.ts";
 import type { WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
-import type { RetryTurn } from "./conflict-queue.ts";
+import type { UpdateTurn } from "./conflict-queue.ts";
 import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
@@ -76,9 +76,19 @@ export async function updateObject(
   // A dry run has no conditional write that would detect a stale cache. That of a creation would, but only
   // after admission has charged quotas and called webhooks for an object that exists.
   if (request.context.dryRun || !origin.object) origin = await newest(environment, request);
-  let turn: RetryTurn | undefined;
+  const { pacer, requireTime } = request.context;
+  pacer?.weigh(origin.object?.bytes ?? 0);
+  let turn: UpdateTurn | undefined;
   try {
     for (let tries = 1; ; tries++) {
+      // A conflict of a large write is too costly to find out by trying.
+      if (!turn && (tries > 1 || pacer?.isLarge)) {
+        turn = await environment.conflicts.takeTurn(key);
+        if (turn.hasWaited) {
+          requireTime?.();
+          origin = await newest(environment, request);
+        }
+      }
       try {
         const done = await attempt(environment, request, key, origin);
         if ("object" in done) return done;
@@ -90,11 +100,6 @@ export async function updateObject(
         if (fresh.object?.revision === origin.object?.revision) throw error;
         origin = fresh;
       }
-      if (turn) continue;
-      turn = await environment.conflicts.takeTurn(key);
-      if (!turn.hasWaited) continue;
-      request.context.requireTime?.();
-      origin = await newest(environment, request);
     }
   } finally {
     turn?.end();
