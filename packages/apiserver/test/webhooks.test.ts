@@ -1,6 +1,8 @@
+import { ManualClock } from "@quorate/base";
 import type { ExecutionContext } from "ava";
-import type { Answer, ApiClient, Json } from "./support/api-client.ts";
+import { type Answer, ApiClient, type Json } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
+import { startTestServer } from "./support/test-server.ts";
 import { patching, WebhookServer } from "./support/webhook-server.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
@@ -162,6 +164,30 @@ test("a dry run reaches only webhooks without side effects", async (t) => {
   t.is((await create(admin, "dry", "?dryRun=All")).status, 201);
   t.is((await create(admin, "dry")).status, 201);
   t.deepEqual(dryRuns, [true, false]);
+});
+
+test("a client's short timeout is a 504, and no failure of the webhook that may be ignored", async (t) => {
+  // It stands still, so the call's timer always fires before the request's deadline.
+  const started = await startTestServer({ clock: new ManualClock(Date.now()) });
+  const [admin, hooks] = [
+    new ApiClient(started.server.url, started.ca, started.admin),
+    await WebhookServer.open(started),
+  ];
+  t.teardown(() => {
+    admin.close();
+    hooks.close();
+    return started.close();
+  });
+  for (const kind of ["Mutating", "Validating"] as const) {
+    for (const failurePolicy of ["Ignore", "Fail"]) {
+      const name = `${kind}-${failurePolicy}`.toLowerCase();
+      const hook = { path: `/${name}`, judge: () => undefined, failurePolicy, timeoutSeconds: 1 };
+      await hooks.configure(admin, kind, name, hook);
+      t.like((await create(admin, name, "?timeout=50ms")).json, { code: 504, reason: "Timeout" }, name);
+      t.is((await admin.get(`${CONFIG_MAPS}/${name}`)).status, 404, name);
+    }
+  }
+  t.is((await create(admin, "validating-ignore", "?timeout=5s")).status, 201, "its own timeout is ignored");
 });
 
 /** Creations at a time; WEBHOOK_CREATES=1000 makes it a load test. */

@@ -5,16 +5,20 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { goQuote, isObject, parseJson, stringIn } from "@quorate/object";
 import type { HttpResponse } from "./http/response-reader.ts";
+import { TransportError } from "./http/transport-error.ts";
 import type { WebhookClient } from "./webhook-client.ts";
 
 /** A webhook call without a usable response. */
 export class WebhookCallError extends Error {
   /** The response's status; 503 if there was none. */
   readonly code: number;
+  /** The time that the caller gave it has run out. */
+  readonly isTimeout: boolean;
 
   constructor(code: number, message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
+    this.isTimeout = options?.cause instanceof TransportError && options.cause.stage === "timeout";
   }
 }
 
@@ -54,18 +58,23 @@ export async function callWebhook(
     const response = await client
       .exchange(body, { path, timeoutMs, traceparent, responseBytesMax: RESPONSE_BYTES_MAX })
       .catch((error: Error) => {
-        throw failed(client, path, error.message, error);
+        throw failed(client, path, error);
       });
     const waitMs = waitOf(response);
     if (waitMs === undefined || tries++ > TRIES_MAX) return textOf(response);
     const leftMs = endsAt - performance.now();
     await pause(Math.min(waitMs, Math.max(0, leftMs)), undefined, { ref: false });
-    if (waitMs >= leftMs) throw failed(client, path, "context deadline exceeded");
+    if (waitMs >= leftMs) throw webhookTimedOut(client, path);
   }
 }
 
-function failed(client: WebhookClient, path: string, why: string, cause?: unknown): WebhookCallError {
-  const message = `Post ${goQuote(client.origin + path)}: ${why}`;
+/** The error of a call whose time has run out while it waited. */
+export function webhookTimedOut(client: WebhookClient, path = client.path): WebhookCallError {
+  return failed(client, path, new TransportError("timeout", "context deadline exceeded"));
+}
+
+function failed(client: WebhookClient, path: string, cause: Error): WebhookCallError {
+  const message = `Post ${goQuote(client.origin + path)}: ${cause.message}`;
   return new WebhookCallError(NO_RESPONSE, message, { cause });
 }
 

@@ -1,5 +1,5 @@
 /** The HTTP client of admission, conversion, authentication, authorization and audit webhooks. */
-export { callWebhook, WebhookCallError } from "./call-webhook.ts";
+export { callWebhook, WebhookCallError, webhookTimedOut } from "./call-webhook.ts";
 export { ConfiguredWebhooks, type ServiceRoute } from "./client-config.ts";
 export { clientCounts } from "./client-counts.ts";
 export { convertByWebhook } from "./conversion-webhooks.ts";

@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { CodedError, type Log, messageOf } from "@quorate/base";
 import { checkQualifiedName, writeTimedOut } from "@quorate/object";
 import type { ConfiguredWebhooks, WebhookClient } from "@quorate/webhook";
-import { callWebhook, WebhookCallError } from "@quorate/webhook";
+import { callWebhook, WebhookCallError, webhookTimedOut } from "@quorate/webhook";
 import PQueue from "p-queue";
 import type { AdmissionRequest } from "../admission.ts";
 import type { MatchedResource } from "../matching/match-criteria.ts";
@@ -77,6 +77,12 @@ export class WebhookCaller {
       if (error instanceof WebhookRejection) count(error.status.code ?? BAD_REQUEST, "no_error");
       else if (!(error instanceof FailedCall)) count(0, "apiserver_internal_error");
       if (!(error instanceof FailedCall)) throw error;
+      // Safety: a client must not get past `failurePolicy: Ignore` with a short ?timeout. The clock can't tell
+      // this case, since a timer may fire before the request's deadline.
+      if (error.isCutShort) {
+        count(error.code, "calling_webhook_error");
+        throw writeTimedOut();
+      }
       this.#failed(hook, error);
       count(error.code, hook.failsOpen ? undefined : "calling_webhook_error");
       if (!hook.failsOpen) throw error.rejection;
@@ -131,7 +137,8 @@ export class WebhookCaller {
     } catch (error) {
       if (!(error instanceof WebhookCallError || error instanceof CodedError)) throw error;
       const code = error instanceof WebhookCallError ? error.code : UNAVAILABLE;
-      throw new FailedCall(hook.name, code, `failed to call webhook: ${error.message}`);
+      const isCutShort = error instanceof WebhookCallError && error.isTimeout && timeoutMs < hook.timeoutMs;
+      throw new FailedCall(hook.name, code, `failed to call webhook: ${error.message}`, isCutShort);
     }
   }
 
@@ -149,15 +156,11 @@ export class WebhookCaller {
     }
     const reviewInput = () => callWebhook(client, body, endsAt - performance.now(), traceparent);
     if (calls.pending < CALLS_MAX) return calls.add(reviewInput);
-    const signal = AbortSignal.timeout(timeoutMs);
+    const signal = AbortSignal.timeout(Math.ceil(timeoutMs));
     try {
       return await calls.add(reviewInput, { signal });
     } catch (error) {
-      if (error !== signal.reason) throw error;
-      throw new WebhookCallError(
-        UNAVAILABLE,
-        `Post "${client.origin}${client.path}": context deadline exceeded`,
-      );
+      throw error === signal.reason ? webhookTimedOut(client) : error;
     }
   }
 

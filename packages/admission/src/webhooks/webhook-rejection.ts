@@ -38,10 +38,13 @@ export function noDryRun(webhook: string): StatusError {
 export class FailedCall extends Error {
   /** Of the response, for metrics. */
   readonly code: number;
+  /** The request's timeout ended the call before the webhook's own. */
+  readonly isCutShort: boolean;
 
-  constructor(webhook: string, code: number, why: string) {
+  constructor(webhook: string, code: number, why: string, isCutShort = false) {
     super(`failed calling webhook ${goQuote(webhook)}: ${why}`);
     this.code = code;
+    this.isCutShort = isCutShort;
   }
 
   /** The error that the client gets if the webhook fails closed. */
