@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { Agent, get } from "node:https";
 import { type AddressInfo, connect, createServer } from "node:net";
 import test from "ava";
 import { throttledConnection } from "../src/connection/throttled-connection.ts";
@@ -82,7 +83,12 @@ test("new requests can get a 429 while others drain, and watches end in steps", 
   await ended;
   t.true(performance.now() - stoppedAt > 190);
   const late = new ApiClient(server.url, ca, admin);
+  const goaway = once(late.session, "goaway");
   t.like(await late.get(CONFIG_MAPS), { status: 429, headers: { "retry-after": "5" } });
+  await goaway;
+  const agent = new Agent({ ca, ...admin, keepAlive: true });
+  const [response] = await once(get(`${server.url}${CONFIG_MAPS}`, { agent }), "response");
+  t.like(response.resume(), { statusCode: 429, headers: { connection: "close" } });
   writing.end(JSON.stringify(configMap("late")));
   t.is((await written).status, 201);
   await stopped;

@@ -2,6 +2,7 @@
  * --goaway-chance: randomly sends GOAWAY on HTTP/2 connections, so that clients behind a load balancer
  * rebalance over members that have restarted. Requests in flight continue.
  */
+import type { TLSSocket } from "node:tls";
 import type { Random } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
 import type { Filter } from "./filter.ts";
@@ -18,6 +19,7 @@ export class GoawayFilter implements Filter {
   }
 
   apply({ request }: Exchange): void {
-    if (this.#random.next() < this.#chance) request.closeConnection();
+    const isHttp2 = (request.socket as TLSSocket).alpnProtocol === "h2";
+    if (isHttp2 && this.#random.next() < this.#chance) request.closeConnection();
   }
 }

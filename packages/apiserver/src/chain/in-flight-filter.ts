@@ -41,6 +41,8 @@ export class InFlightFilter implements Filter {
   apply(exchange: Exchange): void {
     this.#exchanges.set(exchange.serial, exchange);
     if (this.#isDraining && !isHealthPath(exchange.path)) {
+      // The client's retry is to reach another member.
+      exchange.request.closeConnection();
       if (this.#sendsRetryAfter) throw tooManyRequests("apiserver is shutting down", RETRY_AFTER_SECONDS);
       const rejection = serviceUnavailable("apiserver is shutting down");
       rejection.status.details = { retryAfterSeconds: 1 };

@@ -108,7 +108,9 @@ export class Http1Request implements RequestStream {
     this.sink.destroy();
   }
 
-  closeConnection(): void {}
+  closeConnection(): void {
+    this.sink.shouldKeepAlive = false;
+  }
 
   /** For a response that precedes the body: announces a close if the rest is too large to discard. */
   #prepareRest(): void {

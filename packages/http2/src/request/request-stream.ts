@@ -73,6 +73,6 @@ export interface RequestStream {
   switchProtocol?(): SwitchedConnection | undefined;
   /** Ends the part of the connection that belongs to this request. */
   abort(): void;
-  /** Closes the connection after this request, if the protocol can announce that. */
+  /** Closes the connection after this request, and says so: by GOAWAY, or with the response. */
   closeConnection(): void;
 }
