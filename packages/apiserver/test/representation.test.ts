@@ -38,6 +38,16 @@ test("protobuf goes in and comes out with the same content as JSON", async (t) =
   t.is((decoded.items as unknown[]).length, 1);
 });
 
+test("one large object is compressed for a client that accepts it", async (t) => {
+  const { admin } = t.context;
+  const [object, gzip] = [configMap("gzip-one", { a: "x".repeat(140_000) }), { "accept-encoding": "gzip" }];
+  const created = await admin.post("/api/v1/namespaces/kube-public/configmaps", object, gzip);
+  t.like(created, { status: 201, headers: { "content-encoding": "gzip" } });
+  const plain = await admin.get("/api/v1/namespaces/kube-public/configmaps/gzip-one");
+  t.is(plain.headers["content-encoding"], undefined);
+  t.deepEqual(gunzipSync(created.bytes), plain.bytes);
+});
+
 test("a protobuf client gets errors in protobuf", async (t) => {
   const { admin } = t.context;
   for (const [method, path, body] of [

@@ -103,16 +103,17 @@ export class Representation {
     media: MediaType,
   ): void | Promise<void> {
     exchange.audit?.respondedWith(() => codec.decode(stored));
-    const contentType = CONTENT_TYPES[media.encoding];
     const bytes = this.#objectBytes(exchange, stored, codec, media);
-    if (isLargeYaml(bytes, media)) {
-      return largeYamlBody(bytes).then((body) => exchange.respond(status, contentType, body));
-    }
-    return exchange.respond(
-      status,
-      contentType,
-      media.encoding === "protobuf" ? bytes : objectBody(bytes, media),
-    );
+    if (isLargeYaml(bytes, media))
+      return largeYamlBody(bytes).then((body) => this.#sendOne(exchange, status, media, body));
+    const body = media.encoding === "protobuf" ? bytes : objectBody(bytes, media);
+    return this.#sendOne(exchange, status, media, body);
+  }
+
+  #sendOne(exchange: Exchange, status: number, media: MediaType, body: Buffer): void | Promise<void> {
+    const contentType = CONTENT_TYPES[media.encoding];
+    if (!this.#takesGzip(exchange, body.length)) return exchange.respond(status, contentType, body);
+    return sendChunks(exchange, status, { contentType, chunks: [body], gzip: true });
   }
 
   /** Protobuf, or compact JSON for all other encodings. */

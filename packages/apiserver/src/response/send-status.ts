@@ -26,7 +26,8 @@ export function sendStatus(exchange: Exchange, error: StatusError, schema: Schem
   const media = mediaOf(exchange);
   const extra: OutgoingHttpHeaders = {};
   // Compat: not for every 429. With the header, client-go would repeat a denied eviction ten times.
-  if (status.details?.retryAfterSeconds) extra["retry-after"] = String(status.details.retryAfterSeconds);
+  const seconds = status.details?.retryAfterSeconds ?? 0;
+  if (seconds > 0) extra["retry-after"] = String(seconds);
   const body =
     media.encoding === "protobuf"
       ? encodeProtobuf(schema, STATUS_KIND, status as unknown as JsonObject)
