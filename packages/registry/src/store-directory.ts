@@ -26,7 +26,6 @@ import { ObjectWriter, type WriteObserver } from "./object-writer.ts";
 import { foreignReader } from "./read-foreign.ts";
 import { ResourceBase } from "./resource-base.ts";
 import type { StoreBackend } from "./store-backend.ts";
-import { ConflictQueue } from "./verbs/conflict-queue.ts";
 import type { KindHooks, WriteEnvironment } from "./verbs/write-environment.ts";
 import type { ConvertObjects } from "./versions/object-converter.ts";
 import { ObjectVersions } from "./versions/object-versions.ts";
@@ -253,7 +252,7 @@ export class StoreDirectory {
         observe: this.#options.observeWrites?.(resource),
         compact: (json) => compactStored(schema, resource, json),
       }),
-      conflicts: new ConflictQueue(clock),
+      conflicts: new Map(),
       clock,
       random,
       trackFields: fieldTracker(schema, resource),

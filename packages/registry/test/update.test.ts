@@ -1,6 +1,7 @@
 import type { KubernetesObject } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { Pacer } from "../src/pacer.ts";
+import type { ChangeObject } from "../src/verbs/update-object.ts";
 import { settle } from "./support/faulty-kv.ts";
 import { configMap, context, openStores, pod } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
@@ -317,4 +318,22 @@ test("a retry that hangs, as in a webhook, holds up the next one only briefly", 
   released.resolve();
   await slow;
   t.deepEqual(await keysOf(), ["first", "hanging", "last"]);
+});
+
+test("the first attempt of a large update holds up no other before it writes", async (t) => {
+  const { configMaps } = await openStores(t);
+  await configMaps.create(configMap("large", { filler: "x".repeat(40_000) }), context("ns"));
+  const update = (change: ChangeObject, dryRun = false) =>
+    configMaps.update("ns", "large", change, context("ns", "", { pacer: new Pacer(), dryRun }));
+  for (const dryRun of [true, false]) {
+    // As a webhook that writes the object which it is asked about. The clock stands still.
+    let inner: Promise<unknown> | undefined;
+    const outer = await update(async (current) => {
+      inner ??= update(setData("inner", String(dryRun)));
+      await inner;
+      return setData("outer", "x")(current);
+    }, dryRun);
+    t.like(outer.object.decode().data, { outer: "x" });
+    t.like((await configMaps.get("ns", "large")).decode().data, { inner: String(dryRun) });
+  }
 });

@@ -27,10 +27,10 @@ import type { CompanionWrite } from "../guarded-txn.ts";
 import { objectKey } from "../object-key.ts";
 import type { WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
-import type { UpdateTurn } from "./conflict-queue.ts";
 import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
+import { UpdateTurn } from "./update-turn.ts";
 import { validationFailure } from "./validation-failure.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
@@ -76,21 +76,11 @@ export async function updateObject(
   // A dry run has no conditional write that would detect a stale cache. That of a creation would, but only
   // after admission has charged quotas and called webhooks for an object that exists.
   if (request.context.dryRun || !origin.object) origin = await newest(environment, request);
-  const { pacer, requireTime } = request.context;
-  pacer?.weigh(origin.object?.bytes ?? 0);
-  let turn: UpdateTurn | undefined;
+  const turn = new UpdateTurn(key, environment.conflicts, environment.clock);
   try {
     for (let tries = 1; ; tries++) {
-      // A conflict of a large write is too costly to find out by trying.
-      if (!turn && (tries > 1 || pacer?.isLarge)) {
-        turn = await environment.conflicts.takeTurn(key);
-        if (turn.hasWaited) {
-          requireTime?.();
-          origin = await newest(environment, request);
-        }
-      }
       try {
-        const done = await attempt(environment, request, key, origin);
+        const done = await attempt(environment, request, turn, origin);
         if ("object" in done) return done;
         if (tries >= TRIES_MAX) throw conflict(environment.resource, request.name);
         origin = { object: done.current, isNewest: true };
@@ -100,9 +90,13 @@ export async function updateObject(
         if (fresh.object?.revision === origin.object?.revision) throw error;
         origin = fresh;
       }
+      if (await turn.take()) {
+        request.context.requireTime?.();
+        origin = await newest(environment, request);
+      }
     }
   } finally {
-    turn?.end();
+    turn.end();
   }
 }
 
@@ -120,9 +114,10 @@ async function newest(environment: WriteEnvironment, { namespace, name }: Update
 async function attempt(
   environment: WriteEnvironment,
   request: UpdateRequest,
-  key: string,
+  turn: UpdateTurn,
   origin: Origin,
 ): Promise<UpdateResult | { readonly current: CachedObject | undefined }> {
+  const { key } = turn;
   if (!origin.object) return createAbsent(environment, request, key);
   const { decode } = environment;
   const { pacer } = request.context;
@@ -137,7 +132,7 @@ async function attempt(
   environment.trackFields(current, next, request.context);
   checkVersion(environment, next, current, request.name);
   const companions = await prepare(environment, next, current, request.context);
-  const outcome = await write(environment, request, { key, next, current, origin, companions });
+  const outcome = await write(environment, request, { key, turn, next, current, origin, companions });
   if (!outcome.written) return { current: outcome.current };
   request.context.committed?.(outcome.took);
   return { object: outcome.object, created: false };
@@ -219,6 +214,7 @@ async function prepare(
 interface PreparedUpdate {
   readonly companions: readonly CompanionWrite[];
   readonly key: string;
+  readonly turn: UpdateTurn;
   readonly next: KubernetesObject;
   readonly current: KubernetesObject;
   readonly origin: Origin;
@@ -247,7 +243,11 @@ async function write(
   if (request.context.asProtobuf && !isMessage && environment.writer.takesProtobuf) {
     stored = await environment.encode(next, true);
   }
+  // A large write is too costly to find its conflict by trying.
+  if (pacer?.isLarge) await update.turn.take();
   request.context.requireTime?.();
+  if (pacer?.isLarge && (environment.cached(key)?.revision ?? 0) > object.revision)
+    return { written: false, current: (await newest(environment, request)).object };
   const replace = (bytes: Buffer) => environment.writer.replace(key, bytes, object.revision, companions);
   const { encode } = environment;
   return request.options.keepsFields

@@ -9,7 +9,7 @@ import type { CompanionWrite } from "../guarded-txn.ts";
 import type { ObjectReader } from "../object-reader.ts";
 import type { ObjectWriter } from "../object-writer.ts";
 import type { DeleteOptions, WriteContext } from "../resource-store.ts";
-import type { ConflictQueue } from "./conflict-queue.ts";
+import type { ConflictQueue } from "./update-turn.ts";
 
 /** What a kind does beyond its pure strategy. */
 export interface KindHooks {
