@@ -13,7 +13,6 @@ import type { BackendPool } from "./proxy/backend-pool.ts";
 import type { ProxySettings } from "./proxy/proxy-settings.ts";
 import type { Representation } from "./response/representation.ts";
 import type { Kubelets } from "./tunnel/kubelets.ts";
-import type { StaleWatchGuard } from "./verbs/stale-watch-guard.ts";
 import type { WatchTracker } from "./verbs/watch-tracker.ts";
 
 /** Shared by all requests of a server; immutable. */
@@ -25,7 +24,6 @@ export interface Api {
   readonly authorizer: Authorizer;
   readonly representation: Representation;
   readonly watches: WatchTracker;
-  readonly staleWatches: StaleWatchGuard;
   readonly watchMetrics: WatchMetrics;
   readonly tunnelMetrics: TunnelMetrics;
   readonly deprecatedApis: DeprecatedApis;

@@ -14,6 +14,7 @@ import type { ApiServerOptions, RunningApiServer } from "./api-server-options.ts
 import { ActivityFilter } from "./chain/activity-filter.ts";
 import { defaultChain } from "./chain/default-chain.ts";
 import { InFlightFilter } from "./chain/in-flight-filter.ts";
+import { StoreOutageFilter } from "./chain/store-outage-filter.ts";
 import { ConnectionCertificates } from "./connection/connection-certificates.ts";
 import { ConnectionTimes } from "./connection/connection-times.ts";
 import { SecureListener } from "./connection/secure-listener.ts";
@@ -35,7 +36,6 @@ import { RequestRecords } from "./timing/request-records.ts";
 import { connectThroughKubelets } from "./tunnel/connect-through-kubelets.ts";
 import { DEFAULT_KUBELET_SETTINGS } from "./tunnel/kubelet-settings.ts";
 import { dial, Kubelets } from "./tunnel/kubelets.ts";
-import { StaleWatchGuard } from "./verbs/stale-watch-guard.ts";
 import { WatchTracker } from "./verbs/watch-tracker.ts";
 
 /** The dial timeout for pods. */
@@ -54,9 +54,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   let { tls } = options;
   const services = new ApiServices(options.stores, clock, log);
   measureApiServices(registry, services);
-  const connections = new ConnectionTimes(clock);
-  const proxyClient = () => tls.proxyClient;
-  const api = makeApi({ options, limits, log, registry, services, connections, proxyClient });
+  const api = makeApi({ options, limits, log, registry, services, proxyClient: () => tls.proxyClient });
   options.admission.measure?.(registry);
   options.authenticator.measure?.(registry);
   const inFlight = new InFlightFilter(clock, api.schema, limits.shutdownSendsRetryAfter);
@@ -89,6 +87,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const collectRequests = options.collectRequests ?? (() => Promise.resolve(requests()));
   const activity = new ActivityFilter(clock);
   const collectActivity = options.collectActivity ?? (() => Promise.resolve(activity.look()));
+  const connections = new ConnectionTimes(clock);
+  const outage = new StoreOutageFilter(api, connections);
   const certificates = new ConnectionCertificates(options.tls, options.revocations);
   const flows = await startFlows({ stores: options.stores, clock, log, registry, limits });
   const ownFlows = () => flows && flowView(flows.control, clock);
@@ -96,7 +96,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     flows && (options.collectFlows ?? (() => Promise.resolve([flowView(flows.control, clock)])));
   const chain = await defaultChain(options, {
     ...{ api, registry, flows, loadRoutes },
-    ...{ inFlight, activity, records, connections, certificates },
+    ...{ inFlight, outage, activity, records, connections, certificates },
   });
   const read = options.schema.gates.isEnabled("CBORServingAndStorage")
     ? await cborReader(limits)
@@ -114,9 +114,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   });
   address = withPort(options.externalHost ?? options.listen.host, port);
   const running = lifecycle.run(listener, options.listen.host, port);
-  api.staleWatches.start();
+  outage.start();
   void running.ended.then(() => {
-    api.staleWatches.stop();
+    outage.stop();
     flows?.stop();
     services.stop();
     api.backends.close();
@@ -152,7 +152,6 @@ async function cborReader({ bodyBytesMax }: Limits): Promise<(request: RequestSt
 
 interface ApiDependencies {
   readonly services: ApiServices;
-  readonly connections: ConnectionTimes;
   readonly proxyClient: () => ProxyClient | undefined;
   readonly options: ApiServerOptions;
   readonly limits: Limits;
@@ -160,8 +159,7 @@ interface ApiDependencies {
   readonly registry: MetricsRegistry;
 }
 
-function makeApi(dependencies: ApiDependencies): Api {
-  const { options, limits, log, registry, services, connections, proxyClient } = dependencies;
+function makeApi({ options, limits, log, registry, services, proxyClient }: ApiDependencies): Api {
   const { schema, stores, admission, authorizer, clock, random, proxying: settings = {} } = options;
   const watches = new WatchTracker(clock);
   const egress = egressConnect(options.egress);
@@ -180,7 +178,6 @@ function makeApi(dependencies: ApiDependencies): Api {
     tokens: options.tokens,
     representation: new Representation(schema, clock, limits.gzipThresholdBytes),
     watches,
-    staleWatches: new StaleWatchGuard({ stores, watches, connections, clock, log }),
     watchMetrics: new WatchMetrics(registry),
     tunnelMetrics: new TunnelMetrics(registry),
     deprecatedApis: new DeprecatedApis(registry, options.observeOutdatedApi),

@@ -66,6 +66,8 @@ test("a member that is cut off ends its watches after 30 s, and sends their clie
   const { main, connect, pass } = await start(t);
   const client = connect();
   const first = await watch(client, CONFIG_MAPS);
+  const withoutWatches = connect();
+  await withoutWatches.get("/livez");
   for (const _outage of [1, 2]) {
     main.isCutOff = true;
     await pass(25);
@@ -80,13 +82,17 @@ test("a member that is cut off ends its watches after 30 s, and sends their clie
   const goaway = once(client.session, "goaway");
   const rejected = await (await watch(client, CONFIG_MAPS)).ended;
   t.like(rejected.json, { code: 429, reason: "TooManyRequests" });
+  t.is(rejected.headers["retry-after"], "1", "its next connection may reach another member");
   await goaway;
+  const told = once(withoutWatches.session, "goaway");
+  t.is((await withoutWatches.get(CONFIG_MAPS)).status, 503);
+  await told;
 
   const returned = connect();
   await returned.get("/livez");
   await pass(20);
   const again = await (await watch(returned, CONFIG_MAPS)).ended;
-  t.true(Number(again.headers["retry-after"]) > Number(rejected.headers["retry-after"]));
+  t.true(Number(again.headers["retry-after"]) > 10);
   t.is((await returned.get(`${CONFIG_MAPS}?resourceVersion=0`)).status, 200, "a new connection stays");
 
   main.isCutOff = false;

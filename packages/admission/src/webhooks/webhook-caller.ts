@@ -77,8 +77,8 @@ export class WebhookCaller {
       if (error instanceof WebhookRejection) count(error.status.code ?? BAD_REQUEST, "no_error");
       else if (!(error instanceof FailedCall)) count(0, "apiserver_internal_error");
       if (!(error instanceof FailedCall)) throw error;
-      // Safety: a client must not get past `failurePolicy: Ignore` with a short ?timeout. The clock can't tell
-      // this case, since a timer may fire before the request's deadline.
+      // Safety: a client must not get past `failurePolicy: Ignore` with a short ?timeout. The clock can't
+      // tell this case, since a timer may fire before the request's deadline.
       if (error.isCutShort) {
         count(error.code, "calling_webhook_error");
         throw writeTimedOut();

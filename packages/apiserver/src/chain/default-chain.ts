@@ -34,6 +34,7 @@ import { PanicGuard } from "./panic-guard.ts";
 import { PriorityAndFairnessFilter } from "./priority-and-fairness-filter.ts";
 import { RequestInfoFilter } from "./request-info-filter.ts";
 import { StaleCacheFilter } from "./stale-cache-filter.ts";
+import type { StoreOutageFilter } from "./store-outage-filter.ts";
 import { TimingFilter } from "./timing-filter.ts";
 import { transportSecurityFilter } from "./transport-security-filter.ts";
 
@@ -45,6 +46,7 @@ export interface ChainDependencies {
   readonly flows: RunningFlows | undefined;
   readonly loadRoutes: () => Promise<FixedRoutes>;
   readonly inFlight: InFlightFilter;
+  readonly outage: StoreOutageFilter;
   readonly activity: ActivityFilter;
   readonly records: RequestRecords;
   readonly connections: ConnectionTimes;
@@ -88,6 +90,7 @@ export async function defaultChain(
       ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
       : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
     new AuthorizationFilter(authorizer), // WithAuthorization
+    shared.outage,
     limits.tunnelBytesPerSecond > 0 && bandwidthFilter(limits.tunnelBytesPerSecond),
     faults && new FaultFilter(faults, clock),
     shared.activity,

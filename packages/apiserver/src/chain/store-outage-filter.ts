@@ -1,40 +1,44 @@
 /**
- * Ends the watches of a member that has been cut off from its store for half a minute, and rejects new ones
- * with a 429 until the store responds again, as kube-apiserver does. A client can't tell a stale watch from a
- * quiet one, and would otherwise never turn to another member.
+ * Turns clients away from a member that has been cut off from its store for half a minute. As kube-apiserver
+ * does, it ends watches and rejects new ones with a 429: a client can't tell a stale watch from a quiet one.
+ *
+ * Deviation: it also closes connections, so that a load balancer chooses another member. For kube-apiserver
+ * the restart after a failed /livez does that.
  */
 import type { Clock, Log, Timer } from "@quorate/base";
 import { tooManyRequests } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
-import type { ResourceTable } from "@quorate/schema";
 import type { ConnectionTimes } from "../connection/connection-times.ts";
 import type { Exchange } from "../exchange.ts";
-import type { WatchTracker } from "./watch-tracker.ts";
+import type { WatchTracker } from "../verbs/watch-tracker.ts";
+import type { Filter } from "./filter.ts";
 
-/** As kube-apiserver's watch cache retries: an election or a restart ends no watch. */
+/** As long as kube-apiserver's watch cache retries: an election or a restart ends no watch. */
 const OUTAGE_MS = 30_000;
 const PROBE_MS = 5_000;
 const RETRY_AFTER_SECONDS_MAX = 30;
 /** Bound: a client that has no other member to go to makes one TLS handshake in this time. */
-const GOAWAY_AGE_MS = 30_000;
+const CLOSED_AGE_MS = 30_000;
 
-/** The dependencies of a guard. */
-export interface StaleWatchGuardOptions {
+/** The filter's dependencies. */
+export interface StoreOutageOptions {
   readonly stores: Pick<ObjectStores, "ageMs" | "outageMs">;
   readonly watches: WatchTracker;
-  readonly connections: ConnectionTimes;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** Guards the watches of one server. */
-export class StaleWatchGuard {
-  readonly #options: StaleWatchGuardOptions;
+/** Does nothing while the stores respond. */
+export class StoreOutageFilter implements Filter {
+  readonly #options: StoreOutageOptions;
+  readonly #connections: ConnectionTimes;
   #timer: Timer | undefined;
+  /** As of the last probe. */
   #isCutOff = false;
 
-  constructor(options: StaleWatchGuardOptions) {
+  constructor(options: StoreOutageOptions, connections: ConnectionTimes) {
     this.#options = options;
+    this.#connections = connections;
   }
 
   /** Probes the stores until `stop`. */
@@ -49,19 +53,19 @@ export class StaleWatchGuard {
     this.#timer?.cancel();
   }
 
-  /** Throws a 429 while the resource's watches would be stale. */
-  requireFresh(exchange: Exchange, resource: ResourceTable): void {
-    const { stores, connections, clock } = this.#options;
-    const outageMs = stores.outageMs(resource);
+  apply({ request, info, resource }: Exchange): void {
+    if (!this.#isCutOff) return;
+    const { stores, clock } = this.#options;
+    const connectionAgeMs = this.#connections.of(request.socket, clock.now())?.ageMs ?? 0;
+    // Not for an override store alone: the client's other watches would keep each former connection open.
+    const isClosed = connectionAgeMs >= CLOSED_AGE_MS && stores.ageMs() > 0;
+    if (isClosed) request.closeConnection();
+    const outageMs = resource && info.verb === "watch" ? stores.outageMs(resource) : 0;
     if (outageMs < OUTAGE_MS) return;
-    // A load balancer chooses a member for each connection, and the liveness probe that would restart a
-    // kube-apiserver does not fail here. If only another store is down, the client's other watches would
-    // keep each former connection open.
-    const connectionAgeMs = connections.of(exchange.request.socket, clock.now())?.ageMs ?? 0;
-    if (connectionAgeMs >= GOAWAY_AGE_MS && stores.ageMs() > 0) exchange.request.closeConnection();
-    const retryAfter = Math.min(RETRY_AFTER_SECONDS_MAX, 1 + Math.floor((outageMs - OUTAGE_MS) / 2_000));
+    const backoff = Math.min(RETRY_AFTER_SECONDS_MAX, 1 + Math.floor((outageMs - OUTAGE_MS) / 2_000));
     const why = `the store has not responded to this member for ${Math.floor(outageMs / 1_000)} s`;
-    throw tooManyRequests(`storage is (re)initializing: ${why}, so a watch would be stale`, retryAfter);
+    const message = `storage is (re)initializing: ${why}, so a watch would be stale`;
+    throw tooManyRequests(message, isClosed ? 1 : backoff);
   }
 
   #probe(): void {

@@ -35,7 +35,6 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   );
   const shard = readShardSelector(request.query, api.schema.gates);
   const options = shard ? { ...parsed.options, shardSelector: await shard } : parsed.options;
-  api.staleWatches.requireFresh(exchange, request.resource);
   const cursor = await request.enterStore().watch(options);
   const watch = exchange.faults?.lagMs ? laggingWatch(cursor, api.clock, exchange.faults.lagMs) : cursor;
   const isMessages = wantsWebSocket(exchange);
