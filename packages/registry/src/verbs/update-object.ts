@@ -244,10 +244,11 @@ async function write(
     stored = await environment.encode(next, true);
   }
   // A large write is too costly to find its conflict by trying.
-  if (pacer?.isLarge) await update.turn.take();
+  if (pacer?.isLarge && ((await update.turn.take()) || environment.cached(key) !== object)) {
+    const fresh = (await newest(environment, request)).object;
+    if (fresh?.revision !== object.revision) return { written: false, current: fresh };
+  }
   request.context.requireTime?.();
-  if (pacer?.isLarge && (environment.cached(key)?.revision ?? 0) > object.revision)
-    return { written: false, current: (await newest(environment, request)).object };
   const replace = (bytes: Buffer) => environment.writer.replace(key, bytes, object.revision, companions);
   const { encode } = environment;
   return request.options.keepsFields

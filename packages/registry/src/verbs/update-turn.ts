@@ -16,6 +16,7 @@ export class UpdateTurn {
   readonly key: string;
   readonly #queue: ConflictQueue;
   readonly #clock: Clock;
+  /** Set from `take` until the turn ends. */
   #ended: PromiseWithResolvers<void> | undefined;
   #limit: Timer | undefined;
 
@@ -25,7 +26,7 @@ export class UpdateTurn {
     this.#clock = clock;
   }
 
-  /** Waits for the turn, unless it was taken before. True if other updates came first. */
+  /** Waits for a turn, unless it has one that has not run out. True if other updates came first. */
   async take(): Promise<boolean> {
     if (this.#ended) return false;
     const before = this.#queue.get(this.key);
@@ -42,5 +43,6 @@ export class UpdateTurn {
     this.#limit?.cancel();
     if (this.#queue.get(this.key) === this.#ended.promise) this.#queue.delete(this.key);
     this.#ended.resolve();
+    this.#ended = undefined;
   }
 }
