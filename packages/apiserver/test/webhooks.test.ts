@@ -1,7 +1,7 @@
 import { ManualClock } from "@quorate/base";
 import type { ExecutionContext } from "ava";
 import { type Answer, ApiClient, type Json } from "./support/api-client.ts";
-import { CONFIG_MAPS, configMap } from "./support/objects.ts";
+import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
 import { patching, WebhookServer } from "./support/webhook-server.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
@@ -47,6 +47,20 @@ test("a webhook rejects in its own words, with its code, and warns", async (t) =
   const counted = `webhook_rejection_count{${labels},error_type="no_error",rejection_code="409"} 1`;
   t.true(text.includes(`apiserver_admission_${counted}`));
   t.regex(text, /^pod_security_exemptions_total\{.*\} 0$/m);
+});
+
+test("a denial with malformed details is a failed call, which a protobuf client can be told", async (t) => {
+  const { admin } = t.context;
+  let details: Json;
+  const judge = () => ({ allowed: false, status: { code: 403, details } });
+  await (await hooksOf(t)).configure(admin, "Validating", "details", { path: "/details", judge });
+  const codeWith = async (given: Json) => {
+    details = given;
+    return (await admin.post(CONFIG_MAPS, about("details"), { accept: PROTOBUF })).status;
+  };
+  t.is(await codeWith({ name: "a", uid: null, causes: [{ field: "data" }, null] }), 403);
+  for (const malformed of [{ name: 5 }, { causes: "a" }, { causes: [{ field: {} }] }])
+    t.is(await codeWith(malformed), 500, JSON.stringify(malformed));
 });
 
 test("webhooks change an object one after another, and are asked again where they want to be", async (t) => {

@@ -122,15 +122,31 @@ function readResponse(given: JsonObject): Response {
   };
 }
 
-/** The Status of a rejection; its details are passed on unchanged. */
+/** The Status of a rejection. */
 function readStatus(response: JsonObject): Partial<Status> | undefined {
   const status = fieldIn(response, "status", "AdmissionResponse.response.status", isObject, "v1.Status");
   if (status === undefined) return undefined;
   const at = (name: string) => `Status.response.status.${name}`;
   for (const name of ["status", "message", "reason"]) fieldIn(status, name, at(name), isText, "string");
   fieldIn(status, "code", at("code"), isInteger, "int32");
-  fieldIn(status, "details", at("details"), isObject, "v1.StatusDetails");
+  const details = fieldIn(status, "details", at("details"), isObject, "v1.StatusDetails");
+  if (details) checkDetails(details);
   return status as Partial<Status>;
+}
+
+/** They are passed on to the client, also in protobuf. */
+function checkDetails(details: JsonObject): void {
+  const at = (name: string) => `StatusDetails.response.status.details.${name}`;
+  for (const name of ["name", "group", "kind", "uid"]) fieldIn(details, name, at(name), isText, "string");
+  fieldIn(details, "retryAfterSeconds", at("retryAfterSeconds"), isInteger, "int32");
+  for (const cause of fieldIn(details, "causes", at("causes"), isObjects, "v1.StatusCause") ?? []) {
+    for (const name of ["reason", "message", "field"])
+      fieldIn(cause ?? {}, name, `StatusCause.response.status.details.causes.${name}`, isText, "string");
+  }
+}
+
+function isObjects(value: unknown): value is (JsonObject | null)[] {
+  return Array.isArray(value) && value.every((item) => item === null || isObject(item));
 }
 
 interface Wanted {
