@@ -279,12 +279,16 @@ export class ConnectionPool {
     }
   }
 
-  /** A failed dial fails the oldest waiting request; while rate-limited, all that waited when it began. */
+  /**
+   * A failed dial fails the oldest request that waited when it began; while rate-limited, all of those.
+   * Safety: for later requests the server may have recovered, and a failure may let them skip admission.
+   */
   #failDial(error: TransportError, begunAt: number): void {
     const isShared = this.isUnreachable;
     this.#failures++;
     for (const exchange of this.#waiting) {
-      if (!isShared || exchange.begunAt <= begunAt) this.#fail(exchange, error);
+      if (exchange.begunAt > begunAt) continue;
+      this.#fail(exchange, error);
       if (!isShared) return;
     }
   }

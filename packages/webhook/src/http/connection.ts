@@ -19,8 +19,9 @@ export interface Outcome {
   readonly failed: (error: unknown, isStale: boolean) => void;
 }
 
-/** Bound: time for a connection and its handshake. */
-const OPENING_MS = 30_000;
+/** Bound: time for a connection, and then for its TLS handshake; as in client-go. */
+const CONNECT_MS = 30_000;
+const HANDSHAKE_MS = 10_000;
 
 /** Connects on construction. */
 export class Connection {
@@ -37,7 +38,10 @@ export class Connection {
     this.#socket = socket;
     this.#watch = watch;
     socket.setNoDelay(true);
-    socket.setTimeout(OPENING_MS);
+    const awaitHandshake = () => socket.setTimeout(HANDSHAKE_MS);
+    socket.setTimeout(CONNECT_MS);
+    if (ready === "secureConnect" && socket.connecting) socket.once("connect", awaitHandshake);
+    else if (ready === "secureConnect") awaitHandshake();
     socket.once(ready, () => {
       this.isOpen = true;
       this.#isSettled = true;
@@ -47,7 +51,8 @@ export class Connection {
     socket.on("end", () => this.#end());
     socket.on("error", (error) => this.#fail(error));
     socket.on("timeout", () => {
-      if (!this.isOpen) this.#fail(Object.assign(new Error("i/o timeout"), { code: "ETIMEDOUT" }));
+      if (socket.connecting) this.#fail(Object.assign(new Error("i/o timeout"), { code: "ETIMEDOUT" }));
+      else if (!this.isOpen) this.#fail(new Error("net/http: TLS handshake timeout"));
       this.destroy();
     });
     socket.on("close", () => {
