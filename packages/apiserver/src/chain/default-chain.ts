@@ -84,13 +84,13 @@ export async function defaultChain(
     tracing && new tracing.TracingFilter(tracer, { clock, connections }), // WithTracing
     audit && new AuditFilter(audit, clock), // WithAudit
     new StaleCacheFilter(options.stores),
+    shared.outage, // Before authorization, whose stale roles may be what denies a client.
     new ImpersonationFilter(authorizer, options.schema.gates), // WithConstrainedImpersonation
     new LeaseBatchFilter(clock),
     flows // WithPriorityAndFairness, or else WithMaxInFlightLimit
       ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
       : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
     new AuthorizationFilter(authorizer), // WithAuthorization
-    shared.outage,
     limits.tunnelBytesPerSecond > 0 && bandwidthFilter(limits.tunnelBytesPerSecond),
     faults && new FaultFilter(faults, clock),
     shared.activity,
