@@ -114,9 +114,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   });
   address = withPort(options.externalHost ?? options.listen.host, port);
   const running = lifecycle.run(listener, options.listen.host, port);
-  outage.start();
+  const probing = outage.startProbing();
   void running.ended.then(() => {
-    outage.stop();
+    probing.stop();
     flows?.stop();
     services.stop();
     api.backends.close();

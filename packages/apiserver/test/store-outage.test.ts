@@ -17,12 +17,11 @@ async function openStore(t: ExecutionContext) {
   t.teardown(() => kv.close());
   const store = { kv, isCutOff: false };
   const barrier = kv.barrier.bind(kv);
-  return Object.assign(store, {
-    kv: Object.assign(kv, {
-      findLatestRevision: () => undefined,
-      barrier: () => (store.isCutOff ? Promise.reject(new CodedError("NO_LEADER", "cut off")) : barrier()),
-    }),
+  Object.assign(kv, {
+    findLatestRevision: () => undefined,
+    barrier: () => (store.isCutOff ? Promise.reject(new CodedError("NO_LEADER", "cut off")) : barrier()),
   });
+  return store;
 }
 
 /** A server that keeps Leases in a store of their own. */

@@ -117,8 +117,8 @@ export class ManualClock implements Clock {
 }
 
 /**
- * The loop that reloads files: calls `poll` `intervalMs` after the start and after the end of each call, so
- * that calls never overlap. `poll` must not reject; `isStopped` tells it to discard what it has read.
+ * Calls `poll` `intervalMs` after the start and after the end of each call, so that calls never overlap.
+ * `poll` must not reject; `isStopped` tells it to discard what it has read.
  */
 export function startPolling(
   clock: Clock,

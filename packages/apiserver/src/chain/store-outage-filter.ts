@@ -5,7 +5,7 @@
  * Deviation: it also closes connections, so that a load balancer chooses another member. For kube-apiserver
  * the restart after a failed /livez does that.
  */
-import type { Clock, Log, Timer } from "@quorate/base";
+import { type Clock, type Log, startPolling } from "@quorate/base";
 import { tooManyRequests } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import type { ConnectionTimes } from "../connection/connection-times.ts";
@@ -32,7 +32,6 @@ export interface StoreOutageOptions {
 export class StoreOutageFilter implements Filter {
   readonly #options: StoreOutageOptions;
   readonly #connections: ConnectionTimes;
-  #timer: Timer | undefined;
   /** As of the last probe. */
   #isCutOff = false;
 
@@ -41,16 +40,9 @@ export class StoreOutageFilter implements Filter {
     this.#connections = connections;
   }
 
-  /** Probes the stores until `stop`. */
-  start(): void {
-    this.#timer = this.#options.clock.setTimer(PROBE_MS, () => {
-      this.start();
-      this.#probe();
-    });
-  }
-
-  stop(): void {
-    this.#timer?.cancel();
+  /** The filter takes effect only while the stores are probed. */
+  startProbing(): { stop(): void } {
+    return startPolling(this.#options.clock, PROBE_MS, async () => this.#probe());
   }
 
   apply({ request, info, resource }: Exchange): void {
