@@ -51,7 +51,7 @@ export class CacheFreshness {
   outageMs(): number {
     const now = this.#clock.now();
     if (now - this.#confirmedAt < CONFIRMED_MS) return 0;
-    if (this.#roundsUnderWay === 0) this.latest().catch(() => undefined);
+    if (this.#roundsUnderWay === 0 && !this.#joining) this.latest().catch(() => undefined);
     return now - (this.#pendingSince ?? now);
   }
 

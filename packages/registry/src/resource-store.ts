@@ -257,7 +257,7 @@ export interface ObjectStores {
   ageMs(resource?: ResourceTable): number;
   /**
    * For how long a resource's Kv has been asked without a response; without a resource, the longest of all
-   * Kvs. Each call probes them, at most once a second, and does not wait.
+   * Kvs. It probes one that has not responded in the last second, and does not wait.
    */
   outageMs(resource?: ResourceTable): number;
   /**
