@@ -115,7 +115,7 @@ export class Http1Request implements RequestStream {
   /** For a response that precedes the body: announces a close if the rest is too large to discard. */
   #prepareRest(): void {
     const announced = Number(this.#request.headers["content-length"] ?? 0);
-    if (this.#isWaiting || announced > DISCARD_BYTES_MAX) this.sink.shouldKeepAlive = false;
+    if (this.#isWaiting || announced > DISCARD_BYTES_MAX) this.closeConnection();
     discardRestOfBody(this.#request, this.sink);
   }
 }
