@@ -1,18 +1,8 @@
-import type { Kv, KvErrorCode } from "@quorate/mvcc";
+import type { KvErrorCode } from "@quorate/mvcc";
 import { badRequest, type KubernetesObject } from "@quorate/object";
-import test, { type ExecutionContext } from "ava";
-import { FaultyKv } from "./support/faulty-kv.ts";
-import { configMap, context, openStores } from "./support/open-stores.ts";
+import test from "ava";
+import { configMap, context, openFaulty } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
-
-async function openFaulty(t: ExecutionContext) {
-  let faulty!: Kv & FaultyKv;
-  const through = (kv: Kv): Kv => {
-    faulty = FaultyKv.over(kv);
-    return faulty;
-  };
-  return { ...(await openStores(t, { through })), faulty };
-}
 
 const STATUSES: readonly (readonly [KvErrorCode, number, string])[] = [
   ["NO_LEADER", 503, "ServiceUnavailable"],

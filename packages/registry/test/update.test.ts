@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from "ava";
 import { Pacer } from "../src/pacer.ts";
 import type { ChangeObject } from "../src/verbs/update-object.ts";
 import { settle } from "./support/faulty-kv.ts";
-import { configMap, context, openStores, pod } from "./support/open-stores.ts";
+import { configMap, context, openFaulty, openStores, pod } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
 
 const setData =
@@ -272,21 +272,16 @@ test("an object with more errors than are listed can only lose finalizers", asyn
 
 /** The transactions of 150 concurrent updates of one object, all of which must succeed. */
 async function txnsOfHotObject(t: ExecutionContext, bytes: number): Promise<number> {
-  const { configMaps, kv } = await openStores(t);
+  const { configMaps, faulty } = await openFaulty(t);
   await configMaps.create(configMap("hot", { filler: "x".repeat(bytes) }), context("ns"));
   const keys = Array.from({ length: 150 }, (_, i) => `key-${i}`);
-  const txn = kv.txn.bind(kv);
-  let txns = 0;
-  kv.txn = (...given) => {
-    txns++;
-    return txn(...given);
-  };
+  faulty.txns = 0;
   const update = (key: string) =>
     configMaps.update("ns", "hot", setData(key, "x"), context("ns", "", { pacer: new Pacer() }));
   await Promise.all(keys.map(update));
   const { data } = (await configMaps.get("ns", "hot")).decode();
   t.like(data, Object.fromEntries(keys.map((key) => [key, "x"])));
-  return txns;
+  return faulty.txns;
 }
 
 test("concurrent updates of one object meet one conflict each, and none if it is large", async (t) => {

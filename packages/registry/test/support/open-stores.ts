@@ -6,6 +6,7 @@ import type { JsonObject, KubernetesObject, ObjectMeta } from "@quorate/object";
 import type { SubresourceName } from "@quorate/schema";
 import type { ExecutionContext } from "ava";
 import { type ObjectStoresOptions, openObjectStores, type WriteContext } from "../../src/index.ts";
+import { FaultyKv } from "./faulty-kv.ts";
 
 export const schema = builtinSchema();
 export const NOW = "2026-01-01T00:00:00Z";
@@ -32,6 +33,15 @@ export async function openStores(t: ExecutionContext, options: OpenOptions = {})
     await kv.close();
   });
   return { clock, kv, stores, configMaps: stores.store("", "configmaps") };
+}
+
+export async function openFaulty(t: ExecutionContext) {
+  let faulty!: Kv & FaultyKv;
+  const through = (kv: Kv): Kv => {
+    faulty = FaultyKv.over(kv);
+    return faulty;
+  };
+  return { ...(await openStores(t, { through })), faulty };
 }
 
 export function context(
