@@ -56,8 +56,8 @@ test("a server says which images run; where it is gone, the configuration does",
   await lenient.admit(pod("good:2"));
 });
 
-test("a call is retried after a 429 or a 500", async (t) => {
-  const { asked, url } = await reviewer(t, [429, 500]);
+test("a call is retried after a 429, a 500 or a 502", async (t) => {
+  const { asked, url } = await reviewer(t, [429, 500, 502]);
   const fixture = await openFixture({
     enabled: ["ImagePolicyWebhook"],
     disabled: ["ServiceAccount"],
@@ -66,5 +66,5 @@ test("a call is retried after a 429 or a 500", async (t) => {
   });
   t.teardown(() => fixture.close());
   await fixture.admit(pod("good:1"));
-  t.is(asked.length, 3);
+  t.is(asked.length, 4);
 });

@@ -1,11 +1,34 @@
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Log, ManualClock } from "@quorate/base";
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import type { TokenVerdict } from "../src/authentication/token-authenticator.ts";
 import { TokenCache } from "../src/authentication/token-cache.ts";
 import { WebhookTokenAuthenticator } from "../src/authentication/webhook-token-authenticator.ts";
+
+const AUDIENCES = { wanted: [], own: [] };
+
+async function webhookOf(t: ExecutionContext, clock: ManualClock, respond: RequestListener) {
+  const server = createServer(respond).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const endpoint = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
+  const webhook = new WebhookTokenAuthenticator({ endpoint, version: "v1", cacheMs: 0 }, clock, () => {});
+  t.teardown(() => {
+    webhook.close();
+    server.close();
+  });
+  return webhook;
+}
+
+test("the tries for a token end after 30 s together", async (t) => {
+  const clock = new ManualClock();
+  const webhook = await webhookOf(t, clock, (_request, response) => {
+    clock.advance(29_900);
+    response.writeHead(500).end();
+  });
+  t.regex((await webhook.authenticateToken("token", AUDIENCES)).errors.join(), /responded with 500/);
+});
 
 test("a server of others is asked whose a token is, and its responses count for a while", async (t) => {
   const asked: { apiVersion: string; spec: { token: string; audiences: string[] } }[] = [];

@@ -2,10 +2,10 @@
  * Calls an admission or conversion webhook as kube-apiserver does: passes the timeout in the query, honours
  * Retry-After, and reports errors with the same messages.
  */
-import { setTimeout as pause } from "node:timers/promises";
 import { goQuote, isObject, parseJson, stringIn } from "@quorate/object";
 import type { HttpResponse } from "./http/response-reader.ts";
 import { TransportError } from "./http/transport-error.ts";
+import { withRetryAfter } from "./retry-after.ts";
 import type { WebhookClient } from "./webhook-client.ts";
 
 /** A webhook call without a usable response. */
@@ -24,7 +24,6 @@ export class WebhookCallError extends Error {
 
 /** Bound: the size of a response. A patch of the largest object fits several times. */
 const RESPONSE_BYTES_MAX = 16 << 20;
-const TRIES_MAX = 10;
 const SHOWN_BYTES_MAX = 2048;
 const NO_RESPONSE = 503;
 
@@ -50,40 +49,24 @@ export async function callWebhook(
   timeoutMs: number,
   traceparent?: string,
 ): Promise<string> {
-  const endsAt = performance.now() + timeoutMs;
   const query = `timeout=${Math.ceil(timeoutMs / 1000)}s`;
   const path = `${client.path}${client.path.includes("?") ? "&" : "?"}${query}`;
-  for (let tries = 1; ; ) {
-    const timeoutMs = Math.max(1, endsAt - performance.now());
-    const response = await client
-      .exchange(body, { path, timeoutMs, traceparent, responseBytesMax: RESPONSE_BYTES_MAX })
-      .catch((error: Error) => {
-        throw failed(client, path, error);
-      });
-    const waitMs = waitOf(response);
-    if (waitMs === undefined || tries++ > TRIES_MAX) return textOf(response);
-    const leftMs = endsAt - performance.now();
-    await pause(Math.min(waitMs, Math.max(0, leftMs)), undefined, { ref: false });
-    if (waitMs >= leftMs) throw webhookTimedOut(client, path);
-  }
+  const response = await withRetryAfter(timeoutMs, (timeoutMs) =>
+    client.exchange(body, { path, timeoutMs, traceparent, responseBytesMax: RESPONSE_BYTES_MAX }),
+  ).catch((error: Error) => {
+    throw failed(client, path, error);
+  });
+  return textOf(response);
 }
 
 /** The error of a call whose time has run out while it waited. */
-export function webhookTimedOut(client: WebhookClient, path = client.path): WebhookCallError {
-  return failed(client, path, new TransportError("timeout", "context deadline exceeded"));
+export function webhookTimedOut(client: WebhookClient): WebhookCallError {
+  return failed(client, client.path, new TransportError("timeout", "context deadline exceeded"));
 }
 
 function failed(client: WebhookClient, path: string, cause: Error): WebhookCallError {
   const message = `Post ${goQuote(client.origin + path)}: ${cause.message}`;
   return new WebhookCallError(NO_RESPONSE, message, { cause });
-}
-
-/** The Retry-After delay in milliseconds. */
-function waitOf({ status, headers }: HttpResponse): number | undefined {
-  const seconds = headers.get("retry-after");
-  if ((status !== 429 && status < 500) || seconds === undefined || !/^\d{1,6}$/.test(seconds))
-    return undefined;
-  return Number(seconds) * 1000;
 }
 
 function textOf({ status, headers, body }: HttpResponse): string {

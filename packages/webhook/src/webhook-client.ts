@@ -12,6 +12,7 @@ import { addressOf, findProxy, type ProxyAddress, parseProxy } from "./http/find
 import { type Connect, connectByHttp } from "./http/http-proxy.ts";
 import type { HttpResponse } from "./http/response-reader.ts";
 import { TransportError } from "./http/transport-error.ts";
+import { withRetryAfter } from "./retry-after.ts";
 
 /** A server and the credentials for it: a cluster and a user of a kubeconfig, with their files read. */
 export interface WebhookEndpoint extends CredentialSettings {
@@ -108,14 +109,17 @@ export class WebhookClient {
   }
 
   /**
-   * The parsed response. Rejects with CodedError `WEBHOOK_FAILED` that names the URL on a timeout, an error
-   * status (`status` and `retryAfter` in the details), or a body that is not JSON.
+   * The parsed response; Retry-After is honoured within the timeout. Rejects with CodedError `WEBHOOK_FAILED`
+   * that names the URL on a timeout, an error status (`status` and `retryAfter` in the details), or a body
+   * that is not JSON.
    */
   async post(body: string, timeoutMs: number, responseBytesMax = RESPONSE_BYTES_MAX): Promise<unknown> {
     const { url } = this.#endpoint;
     let response: HttpResponse;
     try {
-      response = await this.exchange(body, { timeoutMs, responseBytesMax });
+      response = await withRetryAfter(timeoutMs, (timeoutMs) =>
+        this.exchange(body, { timeoutMs, responseBytesMax }),
+      );
     } catch (error) {
       throw new CodedError("WEBHOOK_FAILED", `Post "${url}": ${(error as Error).message}`, { cause: error });
     }

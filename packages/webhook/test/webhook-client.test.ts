@@ -1,8 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { gzipSync } from "node:zlib";
+import { CodedError } from "@quorate/base";
 import test, { type ExecutionContext } from "ava";
 import { findProxy } from "../src/http/find-proxy.ts";
+import { retryPauseMs } from "../src/retry-pause.ts";
 import { WebhookClient } from "../src/webhook-client.ts";
 
 interface Peer {
@@ -148,6 +150,25 @@ test("a 307 of the same server is followed with the body, one to another server 
   });
   t.deepEqual(await client.post("[1]", 10_000), [1]);
   await t.throwsAsync(client.post("far", 10_000), { message: /redirects to another server/ });
+});
+
+test("a post is repeated as Retry-After says, ten times and within its timeout", async (t) => {
+  const busy = (seconds: number) =>
+    `HTTP/1.1 429 Busy\r\nretry-after: ${seconds}\r\ncontent-length: 0\r\n\r\n`;
+  const answers: string[] = [];
+  const { client } = await peer(t, (socket) => socket.write(answers.shift()!));
+  answers.push(...Array(10).fill(busy(0)), `${head}content-length: 2\r\n\r\n{}`);
+  t.deepEqual(await client.post("{}", 10_000), {});
+  answers.push(...Array(11).fill(busy(0)));
+  await t.throwsAsync(client.post("{}", 10_000), { message: /responded with 429/ });
+  answers.push(busy(3_600));
+  await t.throwsAsync(client.post("{}", 50), { message: /context deadline exceeded$/ });
+});
+
+test("a review is retried after a 429 and after each 5xx but 503", (t) => {
+  const isRetried = (status: number) =>
+    retryPauseMs(new CodedError("WEBHOOK_FAILED", "", { details: { status } }), 1) !== undefined;
+  t.deepEqual([400, 403, 429, 500, 502, 503, 504, 520].filter(isRetried), [429, 500, 502, 504, 520]);
 });
 
 test("HTTPS_PROXY counts for all but loopback and what NO_PROXY names", (t) => {

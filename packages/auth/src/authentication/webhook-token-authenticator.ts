@@ -23,6 +23,7 @@ export interface TokenWebhookSettings {
   readonly cacheMs: number;
 }
 
+/** Bound: all tries together, for which every request with the token waits. */
 const TIMEOUT_MS = 30_000;
 
 /** One webhook; `close` closes its connections. */
@@ -84,12 +85,13 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
       spec: { token, ...(wanted.length > 0 && { audiences: wanted }) },
       status: { user: {} },
     });
+    const endsAt = this.#clock.now() + TIMEOUT_MS;
     for (let tries = 1; ; tries++) {
       try {
-        return await this.#client.post(body, TIMEOUT_MS);
+        return await this.#client.post(body, endsAt - this.#clock.now());
       } catch (error) {
         const pauseMs = retryPauseMs(error, tries);
-        if (pauseMs === undefined) throw error;
+        if (pauseMs === undefined || this.#clock.now() + pauseMs >= endsAt) throw error;
         await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve));
       }
     }

@@ -13,7 +13,7 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
+import { retryPauseMs, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { badConfiguration, requireFields } from "../../plugin-configuration.ts";
 import { deny } from "../../rejection.ts";
@@ -34,8 +34,6 @@ const PLUGIN = "ImagePolicyWebhook";
 const AUDIT = "imagepolicywebhook.image-policy.k8s.io/";
 const KEPT_MAX = 1024;
 const TIMEOUT_MS = 30_000;
-const TRIES = 5;
-const RETRY_GROWTH = 1.5;
 
 /** Throws CodedError `BadAdmissionConfiguration`. */
 export function readImagePolicy(given: JsonObject): ImagePolicy {
@@ -135,19 +133,14 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
   }
 
   async #send(body: string): Promise<unknown> {
-    for (let tries = 1, waitMs = this.#policy.retryMs; ; tries++, waitMs *= RETRY_GROWTH) {
+    for (let tries = 1; ; tries++) {
       try {
         return await this.#client.post(body, TIMEOUT_MS);
       } catch (error) {
-        if (tries === TRIES || !isTransient(error)) throw error;
-        await pause(waitMs);
+        const pauseMs = retryPauseMs(error, tries, this.#policy.retryMs);
+        if (pauseMs === undefined) throw error;
+        await pause(pauseMs);
       }
     }
   }
-}
-
-/** Whether a retry may succeed: the backend was reachable and had a transient error. */
-function isTransient(error: unknown): boolean {
-  const status = error instanceof CodedError ? error.details?.status : undefined;
-  return status === 429 || status === 500 || status === 504 || messageOf(error).includes("connection reset");
 }
