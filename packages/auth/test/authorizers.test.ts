@@ -65,7 +65,7 @@ interface Asked {
 }
 
 /** A server that answers with what `answer` makes of a review. */
-async function webhook(t: ExecutionContext, answer: (asked: Asked) => JsonObject | number) {
+async function webhook(t: ExecutionContext, answer: (asked: Asked) => JsonObject | string | number) {
   const asked: Asked[] = [];
   const server = createServer(async (request, response) => {
     const chunks: Buffer[] = [];
@@ -189,6 +189,17 @@ test("a webhook that fails is logged, once a minute", async (t) => {
     await ask(wants("get", "pods"));
   }
   t.deepEqual(logged, Array(2).fill("an authorization webhook fails"));
+});
+
+test("the failure policy applies to a status of the wrong type, which is not cached", async (t) => {
+  const statuses = ["error", { denied: "true" }, { allowed: true, reason: {} }, { allowed: true }];
+  const { settings } = await webhook(t, () => statuses.shift() as JsonObject | string);
+  const { ask } = open(t, [{ ...settings, onFailure: "deny" }]);
+  for (const field of ["status", "status.denied", "status.reason"]) {
+    const evaluationError = `the response is no SubjectAccessReview: ${field} has the wrong type`;
+    t.like(await ask(wants("get", "pods")), { decision: "deny", evaluationError });
+  }
+  t.is((await ask(wants("get", "pods"))).decision, "allow");
 });
 
 test("match conditions say who is asked, and the failure policy what a failure means", async (t) => {

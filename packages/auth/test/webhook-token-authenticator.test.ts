@@ -30,6 +30,24 @@ test("the tries for a token end after 30 s together", async (t) => {
   t.regex((await webhook.authenticateToken("token", AUDIENCES)).errors.join(), /responded with 500/);
 });
 
+test("a response that is no TokenReview is a failure, which is not cached", async (t) => {
+  const jane = (user: object, status: object = {}) =>
+    JSON.stringify({ status: { authenticated: true, user: { username: "jane", ...user }, ...status } });
+  const invalid = [
+    ...["", "[]", '{"status":"error"}', '{"kind":"Status","status":{}}'],
+    ...[jane({ groups: "dev" }), jane({ extra: { scopes: "read" } }), jane({}, { audiences: "vault" })],
+  ];
+  const bodies = [...invalid, jane({ groups: null, constructor: 1 })];
+  const clock = new ManualClock();
+  const webhook = await webhookOf(t, clock, (_request, response) => response.end(bodies.shift()));
+  const cache = new TokenCache(webhook, clock, { successMs: 1_000, unknownMs: 1_000 });
+  for (const body of invalid) {
+    const { errors } = await cache.authenticateToken("token", AUDIENCES);
+    t.regex(errors.join(), /^the response is no TokenReview/, body);
+  }
+  t.is((await cache.authenticateToken("token", AUDIENCES)).user?.name, "jane");
+});
+
 test("a server of others is asked whose a token is, and its responses count for a while", async (t) => {
   const asked: { apiVersion: string; spec: { token: string; audiences: string[] } }[] = [];
   const statuses: Record<string, object> = {

@@ -10,6 +10,7 @@ export { type Connect, connectByHttp, hostPort } from "./http/http-proxy.ts";
 export { TransportError } from "./http/transport-error.ts";
 export { loadBottleneck } from "./load-bottleneck.cjs";
 export { retryPauseMs } from "./retry-pause.ts";
+export { type JsonShape, readReviewStatus } from "./review-status.ts";
 export { checkSubjectAltNames } from "./server-identity.ts";
 export { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
 export { type WebhookCredential, WebhookCredentials, type WebhookUsers } from "./webhook-credentials.ts";

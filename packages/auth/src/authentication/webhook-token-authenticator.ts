@@ -5,7 +5,13 @@
 import { type Clock, hasCode, type Log, messageOf } from "@quorate/base";
 import { throttledLog } from "@quorate/config";
 import { isTrueIn, objectIn, stringIn, stringsIn } from "@quorate/object";
-import { retryPauseMs, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
+import {
+  type JsonShape,
+  readReviewStatus,
+  retryPauseMs,
+  WebhookClient,
+  type WebhookEndpoint,
+} from "@quorate/webhook";
 import {
   rejectedToken,
   type TokenAudiences,
@@ -25,6 +31,12 @@ export interface TokenWebhookSettings {
 
 /** Bound: all tries together, for which every request with the token waits. */
 const TIMEOUT_MS = 30_000;
+const STATUS: JsonShape = {
+  authenticated: "boolean",
+  user: { username: "string", uid: "string", groups: ["string"], extra: { "*": ["string"] } },
+  audiences: ["string"],
+  error: "string",
+};
 
 /** One webhook; `close` closes its connections. */
 export class WebhookTokenAuthenticator implements TokenAuthenticator {
@@ -43,7 +55,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
   async authenticateToken(token: string, { wanted, own }: TokenAudiences): Promise<TokenVerdict> {
     let status: unknown;
     try {
-      status = objectIn(await this.#call(token, wanted), "status");
+      status = readReviewStatus(await this.#call(token, wanted), "TokenReview", STATUS);
     } catch (error) {
       // Safety: the body of a response may repeat the token.
       const code = hasCode(error, "WEBHOOK_FAILED") ? error.details["status"] : undefined;

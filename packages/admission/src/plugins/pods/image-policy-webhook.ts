@@ -13,7 +13,13 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { retryPauseMs, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
+import {
+  type JsonShape,
+  readReviewStatus,
+  retryPauseMs,
+  WebhookClient,
+  type WebhookEndpoint,
+} from "@quorate/webhook";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { badConfiguration, requireFields } from "../../plugin-configuration.ts";
 import { deny } from "../../rejection.ts";
@@ -34,6 +40,7 @@ const PLUGIN = "ImagePolicyWebhook";
 const AUDIT = "imagepolicywebhook.image-policy.k8s.io/";
 const KEPT_MAX = 1024;
 const TIMEOUT_MS = 30_000;
+const STATUS: JsonShape = { allowed: "boolean", reason: "string", auditAnnotations: { "*": "string" } };
 
 /** Throws CodedError `BadAdmissionConfiguration`. */
 export function readImagePolicy(given: JsonObject): ImagePolicy {
@@ -124,7 +131,7 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
     const known = this.#verdicts.get(spec);
     if (known !== undefined && known.until > performance.now()) return known.status;
     const body = `{"kind":"ImageReview","apiVersion":"imagepolicy.k8s.io/v1alpha1","spec":${spec}}`;
-    const status = objectIn(await this.#send(body), "status");
+    const status = readReviewStatus(await this.#send(body), "ImageReview", STATUS);
     const { allowMs, denyMs } = this.#policy;
     const keptMs = isTrueIn(status, "allowed") ? allowMs : denyMs;
     this.#verdicts.delete(spec);

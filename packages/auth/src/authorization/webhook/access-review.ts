@@ -8,11 +8,11 @@ import {
   isTrueIn,
   type JsonObject,
   type LabelRequirement,
-  objectIn,
   parseFieldSelector,
   parseLabelSelector,
   stringIn,
 } from "@quorate/object";
+import { type JsonShape, readReviewStatus } from "@quorate/webhook";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import type { AccessAttributes, AuthorizationResult } from "../authorizer.ts";
 
@@ -25,6 +25,13 @@ interface SelectorRequirement {
 
 /** SubjectAccessReviewSpec of version v1; empty parts are left out. */
 export type AccessReviewSpec = JsonObject;
+
+const STATUS: JsonShape = {
+  allowed: "boolean",
+  denied: "boolean",
+  reason: "string",
+  evaluationError: "string",
+};
 
 const LABEL_OPERATORS: Readonly<Record<string, string>> = lookupTable({
   in: "In",
@@ -114,11 +121,7 @@ export function accessReviewText(spec: AccessReviewSpec, version: "v1" | "v1beta
 
 /** The decision in a webhook's response; throws an Error if the response is invalid. */
 export function readAccessReview(result: unknown): AuthorizationResult {
-  const kind = stringIn(result, "kind");
-  if (typeof result !== "object" || result === null || (kind !== "" && kind !== "SubjectAccessReview")) {
-    throw new Error(`the response is no SubjectAccessReview${kind === "" ? "" : ` but a ${kind}`}`);
-  }
-  const status = objectIn(result, "status");
+  const status = readReviewStatus(result, "SubjectAccessReview", STATUS);
   const reason = stringIn(status, "reason");
   const isAllowed = isTrueIn(status, "allowed");
   if (!isTrueIn(status, "denied")) return { decision: isAllowed ? "allow" : "noOpinion", reason };
