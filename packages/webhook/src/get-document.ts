@@ -43,7 +43,7 @@ async function get(url: string, { authority: ca, connect }: DocumentRoute, token
   const parsed = new URL(url);
   if (parsed.protocol !== "https:") throw new Error("it is not an https URL");
   const [username, password] = [parsed.username, parsed.password].map(decodeURIComponent);
-  const endpoint = { url, ca, token, username, password, awaitsSlowDials: true };
+  const endpoint = { url, ca, token, username, password };
   const client = new WebhookClient(endpoint, undefined, connect);
   return client.exchange(undefined, LIMITS).finally(() => client.close());
 }

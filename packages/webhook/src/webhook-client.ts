@@ -25,8 +25,6 @@ export interface WebhookEndpoint extends CredentialSettings {
   readonly skipsVerification?: boolean;
   /** `host:port` for the Host header and for messages, if the URL has an IP address instead. */
   readonly knownAs?: string;
-  /** See PoolTarget. */
-  readonly awaitsSlowDials?: boolean;
 }
 
 /** The options of one request. */
@@ -74,7 +72,6 @@ export class WebhookClient {
       ...addressOf(url),
       connect: connect ?? (proxy && connectByHttp(proxy)),
       tls,
-      awaitsSlowDials: endpoint.awaitsSlowDials,
     };
     this.#pool = shares === undefined ? new ConnectionPool(target) : shares.#pool;
     this.#credentials = shares === undefined ? new CredentialSource(endpoint) : shares.#credentials;

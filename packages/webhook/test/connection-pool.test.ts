@@ -2,12 +2,13 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import { ConnectionPool } from "../src/http/connection-pool.ts";
 
 const REQUEST = "GET / HTTP/1.1\r\nhost: localhost\r\n\r\n";
 
-test("a dial that is left over from an earlier request does not fail a later one", async (t) => {
+/** A pool whose dials stall until the test ends them. */
+function stalledPool(t: ExecutionContext) {
   const dials: PromiseWithResolvers<Duplex>[] = [];
   const connect = () => {
     dials.push(Promise.withResolvers());
@@ -15,7 +16,17 @@ test("a dial that is left over from an earlier request does not fail a later one
   };
   const pool = new ConnectionPool({ host: "127.0.0.1", port: 1, connect });
   t.teardown(() => pool.close());
-  const send = (timeoutMs: number) => pool.exchange(REQUEST, { timeoutMs, bodyBytesMax: 100 });
+  return { dials, send: (timeoutMs: number) => pool.exchange(REQUEST, { timeoutMs, bodyBytesMax: 100 }) };
+}
+
+test("each request to a stalled server gets one dial, however many there are", async (t) => {
+  const { dials, send } = stalledPool(t);
+  await Promise.allSettled(Array.from({ length: 100 }, () => send(2_000)));
+  t.is(dials.length, 100);
+});
+
+test("a dial that is left over from an earlier request does not fail a later one", async (t) => {
+  const { dials, send } = stalledPool(t);
   await t.throwsAsync(send(5), { message: "context deadline exceeded" });
   const earlier = dials.splice(0);
   const later = t.throwsAsync(send(60_000), { message: "its own dial" });
@@ -29,7 +40,7 @@ test("a server that does not answer the TLS handshake fails the request after 10
   const server = createServer((socket) => void socket.on("error", () => {}).resume()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
-  const pool = new ConnectionPool({ host: "127.0.0.1", port, tls: {}, awaitsSlowDials: true });
+  const pool = new ConnectionPool({ host: "127.0.0.1", port, tls: {} });
   t.teardown(() => {
     pool.close();
     server.close();

@@ -1,8 +1,8 @@
 /**
  * A keep-alive pool of HTTP/1.1 connections to one server: one request at a time on each, the most recently
- * used first. If all are busy a few more are dialled, and a waiting request takes the first that is free.
- * Dials to an unreachable server are rate-limited and shared by all waiting requests. It replaces node:https
- * because webhooks are called on every write: a call costs a third of the CPU.
+ * used first. If all are busy a request gets one dial, and takes the first connection that is free. Dials to
+ * an unreachable server are rate-limited and shared by all waiting requests. It replaces node:https because
+ * webhooks are called on every write: a call costs a third of the CPU.
  */
 
 import { connect as connectPlain, isIP, type Socket } from "node:net";
@@ -24,8 +24,6 @@ export interface PoolTarget {
   readonly port: number;
   /** Opens the transport under TLS, through a proxy; absent: directly. */
   readonly connect?: Connect;
-  /** A slow dial is awaited, without a second one beside it. */
-  readonly awaitsSlowDials?: boolean;
   /** Absent: plain HTTP. */
   readonly tls?: {
     readonly ca?: string | undefined;
@@ -48,7 +46,7 @@ const IDLE_MAX = 256;
 const IDLE_MS = 60_000;
 /** A connection is not reused this close to the server's keep-alive timeout. */
 const SERVER_SLACK_MS = 1_000;
-/** Bound: concurrent dials; a slow one does not count. */
+/** Bound: concurrent dials. A slow one does not count, and a request that has waited as long is exempt. */
 const DIALS_MAX = 8;
 const SLOW_DIAL_MS = 200;
 /** Consecutive failures before dials are rate-limited, and the least time between two from then on. */
@@ -64,6 +62,8 @@ interface Exchange {
   readonly reject: (error: TransportError) => void;
   readonly timer: NodeJS.Timeout;
   connection: Connection | undefined;
+  /** A dial for it is under way. */
+  hasDial: boolean;
   isRepeated: boolean;
 }
 
@@ -126,6 +126,7 @@ export class ConnectionPool {
         reject,
         timer,
         connection: undefined,
+        hasDial: false,
         isRepeated: false,
       };
       if (this.#isClosed) this.#fail(exchange, new TransportError("connect", "the client is closed"));
@@ -179,6 +180,7 @@ export class ConnectionPool {
       failed: (error, isStale) => {
         if (isStale && !exchange.isRepeated && !this.#isClosed) {
           exchange.isRepeated = true;
+          exchange.hasDial = false;
           this.#wait(exchange);
         } else this.#fail(exchange, transportError("exchange", error, this.#address));
       },
@@ -191,19 +193,18 @@ export class ConnectionPool {
     exchange.reject(error);
   }
 
-  /** Hands the connection to a waiting request, or makes it idle. */
-  #release(connection: Connection, idleMs: number): void {
+  /** Hands the connection to the request that it was dialled for or to the oldest, or makes it idle. */
+  #release(connection: Connection, idleMs: number, dialledFor?: Exchange): void {
     if (this.#outdated.has(connection)) {
       connection.destroy();
       this.#dialMore();
       return;
     }
-    if (idleMs > 0 && !this.#isClosed) {
-      for (const exchange of this.#waiting) {
-        this.#waiting.delete(exchange);
-        this.#carry(connection, exchange);
-        return;
-      }
+    const [next] = dialledFor && this.#waiting.has(dialledFor) ? [dialledFor] : this.#waiting;
+    if (next && idleMs > 0 && !this.#isClosed) {
+      this.#waiting.delete(next);
+      this.#carry(connection, next);
+      return;
     }
     if (this.isClosed || this.#idle.length >= IDLE_MAX) {
       connection.destroy();
@@ -214,19 +215,27 @@ export class ConnectionPool {
   }
 
   #dialMore(): void {
-    const most = this.isUnreachable ? 1 : DIALS_MAX;
-    while (!this.#isClosed && this.#dials < Math.min(most, this.#waiting.size)) {
+    for (const exchange of this.#waiting) {
+      if (exchange.hasDial) continue;
+      if (!this.#canDial(exchange)) return;
+      exchange.hasDial = true;
       this.#dials++;
-      if (!this.isUnreachable) this.#dial();
+      if (!this.isUnreachable) this.#dial(exchange);
       else {
         this.#pace ??= new (loadBottleneck())({ maxConcurrent: 1, minTime: SPARING_MS });
-        void this.#pace.schedule(async () => this.#dial());
+        void this.#pace.schedule(async () => this.#dial(exchange));
       }
     }
   }
 
-  #dial(): void {
-    if (this.#isClosed || this.#waiting.size === 0) {
+  /** Safety: a request that times out in the queue may skip a healthy admission webhook. */
+  #canDial({ begunAt }: Exchange): boolean {
+    if (this.isUnreachable) return this.#dials === 0;
+    return this.#dials < DIALS_MAX || performance.now() - begunAt >= SLOW_DIAL_MS;
+  }
+
+  #dial(exchange: Exchange): void {
+    if (this.#waiting.size === 0) {
       this.#dials--;
       return;
     }
@@ -238,7 +247,6 @@ export class ConnectionPool {
       isCounted = false;
     };
     const slow = setTimeout(() => {
-      if (this.#target.awaitsSlowDials) return;
       ended();
       this.#dialMore();
     }, SLOW_DIAL_MS).unref();
@@ -246,12 +254,13 @@ export class ConnectionPool {
       opened: (connection) => {
         ended();
         this.#failures = 0;
-        this.#release(connection, IDLE_MS);
+        exchange.hasDial = false;
+        this.#release(connection, IDLE_MS, exchange);
         this.#dialMore();
       },
       unreachable: (error) => {
         ended();
-        this.#failDial(transportError("connect", error, this.#address), begunAt);
+        this.#failDial(transportError("connect", error, this.#address), exchange, begunAt);
         this.#dialMore();
       },
       closed: (connection) => {
@@ -280,16 +289,14 @@ export class ConnectionPool {
   }
 
   /**
-   * A failed dial fails the oldest request that waited when it began; while rate-limited, all of those.
+   * A failed dial fails its request; while rate-limited, all that waited when it began.
    * Safety: for later requests the server may have recovered, and a failure may let them skip admission.
    */
-  #failDial(error: TransportError, begunAt: number): void {
-    const isShared = this.isUnreachable;
+  #failDial(error: TransportError, dialledFor: Exchange, begunAt: number): void {
+    const failed = this.isUnreachable ? this.#waiting : [dialledFor];
     this.#failures++;
-    for (const exchange of this.#waiting) {
-      if (exchange.begunAt > begunAt) continue;
-      this.#fail(exchange, error);
-      if (!isShared) return;
+    for (const exchange of failed) {
+      if (this.#waiting.has(exchange) && exchange.begunAt <= begunAt) this.#fail(exchange, error);
     }
   }
 
