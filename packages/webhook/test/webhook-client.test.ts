@@ -97,6 +97,19 @@ test("an exchange ends with its time, and so does its connection", async (t) => 
   t.is(given.client.connections, 0);
 });
 
+test("connections that have all gone silent fail one request, not one each", async (t) => {
+  const held: Socket[] = [];
+  const given = await peer(t, (socket) => {
+    if (held.includes(socket)) return;
+    held.push(socket);
+    if (held.length < 3) return;
+    for (const one of held.length === 3 ? held : [socket]) one.write(`${head}content-length: 2\r\n\r\n{}`);
+  });
+  await Promise.all([ask(given), ask(given), ask(given)]);
+  await t.throwsAsync(ask(given, 20), { message: "context deadline exceeded" });
+  t.is((await ask(given)).status, 200);
+});
+
 test("a server that can't be reached is tried for all who wait, and asked once it is back", async (t) => {
   const given = await peer(t, (socket) => socket.write(`${head}content-length: 2\r\n\r\n{}`));
   const { port } = given.server.address() as AddressInfo;

@@ -78,6 +78,7 @@ export class ConnectionPool {
   #outdated = new WeakSet<Connection>();
   #dials = 0;
   #failures = 0;
+  #respondedAt = 0;
   #pace: Bottleneck | undefined;
   /** For TLS session resumption. */
   #session: Buffer | undefined;
@@ -115,6 +116,8 @@ export class ConnectionPool {
       const timer = setTimeout(() => {
         this.#waiting.delete(exchange);
         exchange.connection?.destroy();
+        // Safety: if the server has vanished without a reset, each idle connection would fail one more call.
+        if (exchange.connection && this.#respondedAt < begunAt) this.#closeIdle();
         reject(new TransportError("timeout", "context deadline exceeded"));
       }, timeoutMs);
       const begunAt = performance.now();
@@ -146,13 +149,13 @@ export class ConnectionPool {
     this.#context = undefined;
     this.#session = undefined;
     this.#outdated = new WeakSet(this.#open);
-    for (const connection of this.#idle.splice(0)) connection.destroy();
+    this.#closeIdle();
   }
 
   /** From now on no connection is kept idle; requests in flight go on. */
   retire(): void {
     this.#isRetired = true;
-    for (const connection of this.#idle.splice(0)) connection.destroy();
+    this.#closeIdle();
   }
 
   /** Ends all connections; whatever waits fails. */
@@ -161,6 +164,10 @@ export class ConnectionPool {
     const error = new Error("the client is closed");
     for (const exchange of this.#waiting) this.#fail(exchange, new TransportError("connect", error.message));
     for (const connection of this.#open) connection.abort(error);
+  }
+
+  #closeIdle(): void {
+    for (const connection of this.#idle.splice(0)) connection.destroy();
   }
 
   #wait(exchange: Exchange): void {
@@ -173,6 +180,7 @@ export class ConnectionPool {
     connection.carry(exchange.request, exchange.bodyBytesMax, {
       responded: (response) => {
         clearTimeout(exchange.timer);
+        this.#respondedAt = performance.now();
         if (response.isKeepAlive) this.#release(connection, idleMsOf(response));
         else connection.destroy();
         exchange.resolve(response);
