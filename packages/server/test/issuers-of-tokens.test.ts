@@ -307,6 +307,33 @@ async function withOwnKeys(t: ExecutionContext) {
   return { issue, publish, isAccepted: async (token: string) => typeof (await first(token)) === "object" };
 }
 
+test("a fetch of the keys that hangs holds up no later one, and brings no old key back", async (t) => {
+  const issuer = await TokenIssuer.start(t);
+  const authority = await fileWith(t, "ca.crt", issuer.authority);
+  const flags = [
+    `--oidc-issuer-url=${issuer.url}`,
+    "--oidc-client-id=cluster",
+    `--oidc-ca-file=${authority}`,
+  ];
+  const { first, judge } = await opened(t, await settingsOf(...flags));
+  await first(await issuer.issue({ sub: "first" }));
+  const keys = issuer.documents.get("/keys")!;
+  await issuer.rotate();
+  const [oldKeys, oldToken] = [await keys(), await issuer.issue({ sub: "old" })];
+  const [asked, response] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
+  issuer.documents.set("/keys", () => {
+    asked.resolve();
+    return response.promise;
+  });
+  const old = judge(oldToken);
+  await asked.promise;
+  issuer.documents.set("/keys", keys);
+  await issuer.rotate();
+  t.like(await judge(await issuer.issue({ sub: "new" })), { username: `${issuer.url}#new` });
+  response.resolve(oldKeys);
+  t.regex(String(await old), /failed to verify id token signature/);
+});
+
 test("a new key counts at once and ends the old one, however it is described", async (t) => {
   const { issue, publish, isAccepted } = await withOwnKeys(t);
   let former = issue;

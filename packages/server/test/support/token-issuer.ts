@@ -19,7 +19,7 @@ export class TokenIssuer {
   /** PEM of who vouches for it. */
   readonly authority: string;
   /** Answers more paths. */
-  readonly documents = new Map<string, () => string>();
+  readonly documents = new Map<string, () => string | Promise<string>>();
   /** What it was asked for. */
   readonly asked: string[] = [];
   readonly #server: Server;
@@ -34,11 +34,11 @@ export class TokenIssuer {
       JSON.stringify({ issuer: this.url, jwks_uri: `${this.url}/keys` }),
     );
     this.documents.set("/keys", () => JSON.stringify({ keys: this.#keys.map((key) => key.public) }));
-    server.on("request", (request, response) => {
+    server.on("request", async (request, response) => {
       this.asked.push(request.url ?? "");
       const document = this.documents.get(request.url ?? "");
       response.writeHead(document ? 200 : 404, { "content-type": "application/json" });
-      response.end(document?.());
+      response.end(await document?.());
     });
   }
 

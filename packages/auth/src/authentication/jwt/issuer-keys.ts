@@ -33,6 +33,8 @@ const AGAIN_MS = 10_000;
 const REFRESH_MS = 10 * 60_000;
 /** Bound: invalid tokens cause at most one fetch in this time. */
 const COOLDOWN_MS = 200;
+/** A fetch that hangs holds up the next one for this long. */
+const SLOW_FETCH_MS = 2_000;
 
 /** Fetches the keys from `start` until `stop`. */
 export class IssuerKeys {
@@ -44,6 +46,9 @@ export class IssuerKeys {
   /** The fetch that has not begun yet, and the end of the cooldown behind the last one. */
   #nextFetch: Promise<void> | undefined;
   #cooledDown: Promise<unknown> = Promise.resolve();
+  /** How many fetches have begun, and which of them brought the keys. */
+  #fetches = 0;
+  #keysFetch = 0;
   #problem = "not initialized";
   #timer: Timer | undefined;
   #looking: Promise<void> | undefined;
@@ -95,7 +100,8 @@ export class IssuerKeys {
     this.#nextFetch ??= this.#cooledDown.then(() => {
       this.#nextFetch = undefined;
       const fetching = this.#fetch(this.#keysUrl!);
-      this.#cooledDown = Promise.allSettled([fetching, pause(COOLDOWN_MS)]);
+      const slow = pause(SLOW_FETCH_MS, undefined, { ref: false });
+      this.#cooledDown = Promise.allSettled([Promise.race([fetching, slow]), pause(COOLDOWN_MS)]);
       return fetching;
     });
     return this.#nextFetch;
@@ -142,9 +148,13 @@ export class IssuerKeys {
 
   async #fetch(url: string): Promise<void> {
     const { fetched } = this.#options;
+    const fetch = ++this.#fetches;
     try {
       const text = await getDocument(url, this.#place);
+      // Safety: a late response must not bring back a key that the issuer has removed since.
+      if (fetch < this.#keysFetch) return;
       this.#keys = parseKeySet(text);
+      this.#keysFetch = fetch;
       fetched?.(text);
     } catch (error) {
       fetched?.(undefined);
