@@ -32,6 +32,7 @@ import { ReceiveWindow } from "./receive-window.ts";
 import { endAfterReading } from "./request/lingering-close.ts";
 import { Sender } from "./sender.ts";
 import { UnfinishedRequests } from "./unfinished-requests.ts";
+import { UNREAD_BYTES_MIN, WindowUpdatePacer } from "./window-update-pacer.ts";
 
 /** The request handler and the limits of a connection. */
 export interface H2ConnectionOptions extends KeepAliveOptions {
@@ -81,6 +82,8 @@ export class H2Connection implements FrameSink, WatchedConnection {
   readonly #window: ReceiveWindow;
   readonly #streams = new PassingMap<H2Stream>();
   readonly #unfinished: UnfinishedRequests;
+  /** Made once the client is behind with a response. */
+  #pacer: WindowUpdatePacer | undefined;
   /** The last stream that the client has begun. */
   #lastStream = 0;
   /** The last stream that was processed. */
@@ -170,6 +173,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
       this.#checkBegun(id);
       return;
     }
+    this.#pace(increment, this.#sender.streamWindow - stream.sendWindow);
     stream.sendWindow += increment;
     if (increment === 0) this.#refuse(stream, H2_ERROR.PROTOCOL_ERROR);
     else if (stream.sendWindow > WINDOW_MAX) this.#refuse(stream, H2_ERROR.FLOW_CONTROL_ERROR);
@@ -186,6 +190,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   }
 
   headers(id: number, block: Buffer, isLast: boolean, isMalformed: boolean): void {
+    this.#pacer?.requested();
     // Also for a rejected stream: the HPACK table must stay in sync.
     const fields = this.#decode(block);
     const isBad = isMalformed || this.#decoder.fault === "malformed";
@@ -194,6 +199,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   }
 
   data(id: number, chunk: Buffer, paddingBytes: number, isLast: boolean): void {
+    this.#pacer?.requested();
     const bytes = chunk.length + paddingBytes;
     if (!this.#window.take(bytes)) {
       throw new ConnectionError(H2_ERROR.FLOW_CONTROL_ERROR, "more was sent than the window allows");
@@ -240,6 +246,12 @@ export class H2Connection implements FrameSink, WatchedConnection {
     this.#returnStreamWindow(stream, bytes);
   }
 
+  #pace(increment: number, unreadBytes: number): void {
+    if (unreadBytes < UNREAD_BYTES_MIN || increment === 0) return;
+    this.#pacer ??= new WindowUpdatePacer((ms) => this.#out.readLater(ms));
+    this.#pacer.updated(increment, unreadBytes);
+  }
+
   #greet(): void {
     const { concurrentStreamsMax, streamWindowBytes, connectionWindowBytes, headerBytesMax } = this.#options;
     const settings: [name: number, value: number][] = [
@@ -268,7 +280,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
       return;
     }
     const pauseMs = this.#resets.debtMs();
-    if (pauseMs > 0) this.#out.readLater(pauseMs);
+    if (pauseMs > 0) this.#out.readLater(pauseMs).unref();
   }
 
   /**

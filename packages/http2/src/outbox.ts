@@ -99,9 +99,9 @@ export class Outbox {
   }
 
   /** Pauses reading from the client for this long. */
-  readLater(ms: number): void {
+  readLater(ms: number): NodeJS.Timeout {
     this.#readNoMore();
-    setTimeout(() => this.#readOn(), ms).unref();
+    return setTimeout(() => this.#readOn(), ms);
   }
 
   #readNoMore(): void {

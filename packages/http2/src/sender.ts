@@ -131,9 +131,10 @@ export class Sender<Stream extends SendingStream> {
 
   /** Handles a WINDOW_UPDATE for the connection. */
   widen(bytes: number): void {
+    const wasUsedUp = this.#window <= 0;
     this.#window += bytes;
     if (this.#window > WINDOW_MAX) throw tooWide();
-    this.drainAll();
+    if (wasUsedUp) this.drainAll();
   }
 
   /** Handles a new initial window size, which also applies to open streams. */
