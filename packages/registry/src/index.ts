@@ -1,4 +1,5 @@
 export { setCelTimer } from "@quorate/crd";
+export { InitialEvent } from "./cache/cache-event.ts";
 export type { CacheImage } from "./cache/cache-image.ts";
 export { plainObject } from "./cache/plain-object.ts";
 export { IndexInformer } from "./index-informer.ts";

@@ -87,6 +87,11 @@ export interface WatchEvent {
 export interface ObjectWatch {
   next(into: WatchEvent[], max: number): number;
   onReady(callback: () => void): void;
+  /**
+   * Before the first `next`: takes the objects of the initial ADDED events as one list, if there are at least
+   * `countMin`. `next` goes on after them.
+   */
+  takeInitial?(countMin: number): readonly StoredObject[] | undefined;
   /** Requests a BOOKMARK event after all pending events; does nothing unless bookmarks are allowed. */
   requestBookmark(): void;
   /** The revision up to which everything has been delivered, as a bookmark would report it. */

@@ -1,7 +1,8 @@
 /**
  * Compresses a list in runs of neighbouring objects, and keeps the runs for the next list of the resource.
  * Few objects change between two lists, and after a failover all controllers list at once, so most runs are
- * sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent.
+ * sent again as they are. Objects are compared by identity, so nothing stale or foreign can be sent. The same
+ * goes for the initial events of a watch list.
  *
  * Bound: BYTES_MAX, beyond which the least recently used runs go, and TTL_MS after a run's last use. Runs
  * name their objects by serial number: a WeakMap of all pods would lengthen the garbage collector's pauses.
@@ -25,17 +26,22 @@ const AHEAD_MAX = 128;
 /** Of the objects in a run. With what separates them, most runs fit one pooled block. */
 const RUN_BYTES_MAX = 112 << 10;
 
-/** A list in which an item's bytes depend on nothing but its object. */
-export interface EncodedList {
-  readonly head: Buffer;
+/** Items of a list or initial events of a watch, whose bytes depend on nothing but their objects. */
+export interface EncodedItems {
   readonly items: readonly StoredObject[];
-  readonly tail: Buffer;
   /** The bytes of the items from `start` to before `end`, in pooled blocks that the caller must release. */
   encode(start: number, end: number): Iterable<Buffer>;
 }
 
+/** The items with what precedes and follows them. */
+export interface EncodedList extends EncodedItems {
+  readonly head: Buffer;
+  readonly tail: Buffer;
+}
+
 /** A part of a gzip stream that depends on no other. */
-interface Piece {
+export interface Piece {
+  readonly itemCount: number;
   readonly length: number;
   readonly checksum: number;
   readonly shift: number;
@@ -69,27 +75,30 @@ export class DeflatedItems {
     this.#bytesMax = bytesMax;
   }
 
-  /** The list as one gzip stream. Runs are compressed ahead, one for each zlib stream. */
+  /** The list as one gzip stream. */
   *gzip(form: string, list: EncodedList): Generator<Chunk> {
-    let [checksum, length, pending] = [0, 0, 0];
-    const ahead: Chunk[] = [];
+    let [checksum, length] = [0, 0];
     yield GZIP_HEAD;
-    for (const piece of this.#piecesOf(form, list)) {
+    for (const piece of lookAhead(this.#withEnds(form, list))) {
       checksum = joinCrc32(checksum, piece.checksum, piece.shift);
       length += piece.length;
-      ahead.push(piece.deflated);
-      if (piece.deflated instanceof Promise) pending++;
-      while (pending === STREAMS_MAX || ahead.length === AHEAD_MAX) {
-        if (ahead[0] instanceof Promise) pending--;
-        yield ahead.shift()!;
-      }
+      yield piece.deflated;
     }
-    yield* ahead;
     yield gzipTail(checksum, length);
   }
 
-  *#piecesOf(form: string, list: EncodedList): Generator<Piece> {
-    yield pieceOf([list.head]);
+  /** The items as parts of a gzip stream that the caller writes. */
+  pieces(form: string, items: EncodedItems): Generator<Piece> {
+    return lookAhead(this.#piecesOf(form, items));
+  }
+
+  *#withEnds(form: string, list: EncodedList): Generator<Piece> {
+    yield pieceOf([list.head], 0);
+    yield* this.#piecesOf(form, list);
+    yield pieceOf([list.tail], 0);
+  }
+
+  *#piecesOf(form: string, list: EncodedItems): Generator<Piece> {
     for (let at = 0; at < list.items.length; ) {
       const run = this.#find(form, list.items, at) ?? this.#add(form, list, at);
       run.usedMs = this.#clock.now();
@@ -98,7 +107,6 @@ export class DeflatedItems {
       at += run.serials.length;
       yield run.piece;
     }
-    yield pieceOf([list.tail]);
   }
 
   /** The run that holds just the objects from `at` on. */
@@ -108,7 +116,7 @@ export class DeflatedItems {
   }
 
   /** A new run ends when it is full, or before a known one that it has no room for: so runs stay large. */
-  #add(form: string, { items, encode }: EncodedList, at: number): Run {
+  #add(form: string, { items, encode }: EncodedItems, at: number): Run {
     let objectBytes = items[at]!.bytes;
     let end = at + 1;
     for (; end < items.length; end++) {
@@ -117,7 +125,7 @@ export class DeflatedItems {
       objectBytes += bytes;
     }
     const serials = items.slice(at, end).map(({ serial }) => serial);
-    const piece = pieceOf([...encode(at, end)]);
+    const piece = pieceOf([...encode(at, end)], end - at);
     const run = { form, serials, objectBytes, piece, countedBytes: 0, usedMs: 0 };
     const replaced = this.#forms.get(form)?.get(serials[0]!);
     if (replaced) this.#drop(replaced);
@@ -163,8 +171,24 @@ export class DeflatedItems {
   };
 }
 
+/** Has pieces compressed before they are needed, one for each zlib stream. */
+function* lookAhead(pieces: Iterable<Piece>): Generator<Piece> {
+  const ahead: { readonly piece: Piece; readonly wasPending: boolean }[] = [];
+  let pending = 0;
+  for (const piece of pieces) {
+    const wasPending = piece.deflated instanceof Promise;
+    ahead.push({ piece, wasPending });
+    if (wasPending) pending++;
+    while (pending === STREAMS_MAX || ahead.length === AHEAD_MAX) {
+      if (ahead[0]!.wasPending) pending--;
+      yield ahead.shift()!.piece;
+    }
+  }
+  for (const { piece } of ahead) yield piece;
+}
+
 /** Releases `chunks`. */
-function pieceOf(chunks: readonly Buffer[]): Piece {
+function pieceOf(chunks: readonly Buffer[], itemCount: number): Piece {
   const bytes = chunks.length === 1 ? chunks[0]! : joinInBlock(chunks);
   if (chunks.length > 1) giveBlocks(chunks);
   const deflated = deflatePiece(bytes).then((result) => {
@@ -176,6 +200,12 @@ function pieceOf(chunks: readonly Buffer[]): Piece {
   // The sender gets the error, unless the client has gone by then.
   deflated.catch(() => undefined);
   const { length } = bytes;
-  const piece: Piece = { length, checksum: zlib.crc32(bytes), shift: crc32Shift(length), deflated };
+  const piece: Piece = {
+    itemCount,
+    length,
+    checksum: zlib.crc32(bytes),
+    shift: crc32Shift(length),
+    deflated,
+  };
   return piece;
 }

@@ -6,7 +6,9 @@
  */
 import zlib from "node:zlib";
 import { giveBlocks, joinInBlock, type ResponseSink } from "@quorate/http2";
+import { joinCrc32 } from "./crc32-join.ts";
 import { deflatePiece } from "./deflate-piece.ts";
+import type { Piece } from "./deflated-items.ts";
 import { GZIP_HEAD, gzipTail } from "./gzip-frame.ts";
 
 /** The thread pool costs more than sending this: most watch lists of a kubelet have one small object. */
@@ -85,6 +87,13 @@ export class GzipSink implements ResponseSink {
     if (written) this.#whenDeflated.push(written);
     if (this.#gathered.push(bytes) === 1) this.#enqueue(() => this.#deflateGathered());
     return false;
+  }
+
+  /** Passes on the compressed bytes of a piece. Only before the first `write`, which it could overtake. */
+  writeDeflated(deflated: Buffer, { checksum, shift, length }: Piece): boolean {
+    this.#checksum = joinCrc32(this.#checksum, checksum, shift);
+    this.#length += length;
+    return this.#sink.write(deflated);
   }
 
   /** Objects of one kind are alike: together they take a fraction of the time and space that each would. */

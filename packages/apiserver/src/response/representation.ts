@@ -23,7 +23,7 @@ import {
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import { auditList } from "./audit-list.ts";
-import { DeflatedItems } from "./deflated-items.ts";
+import { DeflatedItems, type EncodedItems, type Piece } from "./deflated-items.ts";
 import {
   convertedListChunks,
   jsonInRuns,
@@ -201,6 +201,11 @@ export class Representation {
     if (media.encoding === "protobuf" || (media.form === "" && !needsConverting(codec, result)))
       return this.#sendItems(exchange, result, codec, media);
     return this.#sendChunks(exchange, media, this.#listChunks(exchange, result, codec, media));
+  }
+
+  /** The initial events of a watch list as compressed pieces. Not for Tables, whose rows hold ages. */
+  deflateEvents(events: EncodedItems, codec: ResourceCodec, media: MediaType): Iterable<Piece> {
+    return this.#deflated.pieces(`watch,${formOf(codec, media)}`, events);
   }
 
   /** A list that is joined from the bytes of its objects. */

@@ -61,10 +61,14 @@ export class WatchWriter implements TrackedWatch {
     return this.#observer.resource;
   }
 
-  /** `initialEventsSent` is called after the bookmark that ends a watch list's initial events. */
-  start(initialEventsSent?: () => void): void {
+  /**
+   * `initialEventsSent` is called after the bookmark that ends a watch list's initial events. Nothing is sent
+   * before `after` has resolved; if it rejects, the watch fails.
+   */
+  start(initialEventsSent?: () => void, after?: Promise<void>): void {
     this.#initialEventsSent = initialEventsSent;
-    this.#pump();
+    if (after) this.#pauseUntil(after);
+    else this.#pump();
   }
 
   requestBookmark(): void {
@@ -82,12 +86,16 @@ export class WatchWriter implements TrackedWatch {
     try {
       this.#sendReady();
     } catch (error) {
-      if (this.#isOver) return;
-      this.#isOver = true;
-      this.#watch.close();
-      this.#observer.failed(this, error);
+      this.#fail(error);
     }
   };
+
+  #fail(error: unknown): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#watch.close();
+    this.#observer.failed(this, error);
+  }
 
   #sendReady(): void {
     // A stalled client: the drain of its sink comes back here.
@@ -123,12 +131,19 @@ export class WatchWriter implements TrackedWatch {
     let pause: Promise<void> | undefined;
     if (bulkLane.isHeldBack && !this.#isCaughtUp) pause = bulkLane.next(JOINED_BYTES_MAX);
     else if (this.#watch.isReplaying) pause = afterTimeSlice();
-    this.#isPaused = pause !== undefined;
-    void pause?.then(() => {
-      this.#isPaused = false;
-      this.#pump();
-    });
+    if (pause) this.#pauseUntil(pause);
     return this.#isPaused;
+  }
+
+  #pauseUntil(pause: Promise<void>): void {
+    this.#isPaused = true;
+    pause.then(
+      () => {
+        this.#isPaused = false;
+        this.#pump();
+      },
+      (error) => this.#fail(error),
+    );
   }
 
   /** Appends the frames that fit in one write and returns their size; other `events` move to `#unsent`. */

@@ -100,6 +100,13 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return into.length - before;
   }
 
+  takeInitial(countMin: number): readonly CachedObject[] | undefined {
+    const initial = this.#initial;
+    if (!initial || initial.length < countMin) return undefined;
+    this.#initial = [];
+    return initial;
+  }
+
   onReady(callback: () => void): void {
     if (this.#isOver) return;
     this.#ready = callback;
