@@ -96,7 +96,7 @@ async function openConverted(t: ExecutionContext) {
   return { dials, requested };
 }
 
-test("a webhook converts what is stored in another version, in one question for a list", async (t) => {
+test("a webhook converts what is stored in another version, in one call for a short list", async (t) => {
   const { dials, requested } = await openConverted(t);
   const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));
   for (const name of ["one", "two", "three"]) {
@@ -128,6 +128,72 @@ test("a get without a resourceVersion and a deletion call the webhook each time"
   t.true(requested.length > 2);
 });
 
+const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
+
+/** The webhook changes only the version, and what `change` does to each call's objects. */
+async function openWithWebhook(t: ExecutionContext, change: (objects: KubernetesObject[]) => unknown) {
+  const convert: ConvertObjects = async ({ objects, apiVersion }) => {
+    const converted = objects.map((object) => ({ ...structuredClone(object), apiVersion }));
+    await change(converted);
+    return converted;
+  };
+  const webhook = { clientConfig: { url: "https://x" }, conversionReviewVersions: ["v1"] };
+  const versions = [version("v1", { a: text() }, true), version("v2", { a: text() })];
+  return (await open(t, definition(versions, { strategy: "Webhook", webhook }), convert)).dials;
+}
+
+test("a list is converted by a webhook that takes several objects only up to 100 kB", async (t) => {
+  const dials = await openWithWebhook(t, (objects) => {
+    if (objects.length > 1 && JSON.stringify(objects).length > 100_000) throw new Error("too large");
+  });
+  const sizes = Array.from({ length: 200 }, (_, i) => (i % 50 === 0 ? 200_000 : 3_000));
+  for (const [i, size] of sizes.entries()) {
+    await dials("v1").create(dial("v1", `d${1000 + i}`, { a: "x".repeat(size) }), context("ns"));
+  }
+  const { items } = await dials("v2").list({ namespace: "ns" });
+  t.deepEqual(
+    items.map((item) => [item.decode().apiVersion, String(item.decode().spec?.a).length]),
+    sizes.map((size) => ["example.com/v2", size]),
+  );
+});
+
+test("lists and watches at the same time have an object converted once", async (t) => {
+  const requested: number[] = [];
+  const dials = await openWithWebhook(t, async (objects) => {
+    requested.push(objects.length);
+    await nextTurn();
+  });
+  for (const name of ["a", "b", "c"]) await dials("v1").create(dial("v1", name, {}), context("ns"));
+  const five = <T>(make: () => Promise<T>) => Promise.all(Array.from({ length: 5 }, make));
+  const [list] = await five(() => dials("v2").list({ namespace: "ns" }));
+  t.deepEqual(requested, [3]);
+  const options = { namespace: "", allowBookmarks: false, resourceVersion: String(list!.revision) };
+  const readers = await five(async () => new WatchReader(await dials("v2").watch(options)));
+  const { revision } = await dials("v1").create(dial("v1", "d", {}), context("ns"));
+  const events = await Promise.all(readers.map((reader) => reader.until(1)));
+  t.deepEqual(events, Array(5).fill([`ADDED d@${revision}`]));
+  t.deepEqual(requested, [3, 1]);
+});
+
+test("an object that a webhook fails on fails only lists that have it, and only meanwhile", async (t) => {
+  const called = Promise.withResolvers<void>();
+  const failed = Promise.withResolvers<void>();
+  let isBroken = true;
+  const dials = await openWithWebhook(t, async (objects) => {
+    if (!isBroken || objects.every(({ metadata }) => metadata.name !== "bad")) return;
+    called.resolve();
+    await failed.promise;
+  });
+  for (const name of ["bad", "good"]) await dials("v1").create(dial("v1", name, {}), context(name));
+  const all = dials("v2").list({ namespace: "" });
+  await called.promise;
+  t.deepEqual(namesOf(await dials("v2").list({ namespace: "good" })), ["good"]);
+  failed.reject(new Error("no way"));
+  await t.throwsAsync(all, { message: "no way" });
+  isBroken = false;
+  t.deepEqual(namesOf(await dials("v2").list({ namespace: "" })), ["bad", "good"]);
+});
+
 const selecting = (fields: string) => ({ namespace: "ns", fieldSelector: parseFieldSelector(fields) });
 const namesOf = ({ items }: ListResult) => items.map(({ name }) => name);
 
@@ -138,7 +204,7 @@ test("lists and deletions select by the fields that a webhook gives, and pages a
   await Promise.all(Array.from({ length: 1_100 }, (_, i) => create(i)));
   const first = await dials("v2").list({ ...selecting("spec.b=1"), limit: 2 });
   t.deepEqual(namesOf(first), ["d1001", "d1500"]);
-  t.deepEqual(requested, [500, 500]);
+  t.is(sum(requested), 1_000);
   const rest = await dials("v2").list({ ...selecting("spec.b=1"), limit: 2, continue: first.continue });
   t.deepEqual([namesOf(rest), rest.continue], [["d1999"], undefined]);
   await dials("v2").deleteCollection(selecting("spec.b!=0,metadata.name!=d1007"), {}, context("ns"));

@@ -8,12 +8,20 @@ import type { KindVersions, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { encodeStored, inStoredOrder } from "../cache/stored-bytes.ts";
 import { afterTimeSlice } from "../time-slice.ts";
+import { inBatches, PendingConversions } from "./conversion-batches.ts";
 import type { ConvertObjects } from "./object-converter.ts";
 
 /** Bound: objects that are pruned and defaulted between two looks at the time slice. */
 const FITTED_AT_ONCE = 64;
-/** Bound: objects in one ConversionReview. */
-const CONVERTED_AT_ONCE = 500;
+
+/** By kind, since a version's store and its watches each have their own `ObjectVersions`. */
+const pendingByKind = new WeakMap<KindVersions, PendingConversions>();
+
+function pendingOf(kind: KindVersions): PendingConversions {
+  const pending = pendingByKind.get(kind) ?? new PendingConversions();
+  pendingByKind.set(kind, pending);
+  return pending;
+}
 
 function encodeSorted(object: KubernetesObject): Buffer {
   return encodeStored(inStoredOrder(object));
@@ -72,22 +80,17 @@ export class ObjectVersions {
     const kind = this.#kind();
     if (objects.every((object) => object.shownBy(kind) === object)) return objects;
     const shown: CachedObject[] = [];
-    const waiting: number[] = [];
+    const waiting = new Set<CachedObject>();
     for (const [i, object] of objects.entries()) {
       const isNew = object.shownBy(this.#kind()) === undefined;
       const now = this.now(object);
       shown.push(now ?? object);
-      if (now === undefined) waiting.push(i);
+      if (now === undefined) waiting.add(object);
       if (isNew && i % FITTED_AT_ONCE === FITTED_AT_ONCE - 1) await afterTimeSlice();
     }
-    for (let at = 0; at < waiting.length; at += CONVERTED_AT_ONCE) {
-      const places = waiting.slice(at, at + CONVERTED_AT_ONCE);
-      const converted = await this.#probe(places.map((place) => objects[place]!));
-      places.forEach((place, i) => {
-        shown[place] = converted[i]!;
-      });
-    }
-    return shown;
+    if (waiting.size === 0) return shown;
+    const converted = await this.#byWebhook(waiting);
+    return shown.map((object) => converted.get(object) ?? object);
   }
 
   /** The bytes to store of an object of this version, which is not changed. */
@@ -120,6 +123,23 @@ export class ObjectVersions {
     const [converted] = await this.#converted([object], kind, apiVersion);
     kind.find(apiVersion)?.refit(converted as unknown as JsonObject, false);
     return converted!;
+  }
+
+  /** Each of the objects in this version, by the stored one. */
+  async #byWebhook(wanted: ReadonlySet<CachedObject>): Promise<ReadonlyMap<CachedObject, CachedObject>> {
+    const converted = new Map<CachedObject, CachedObject>();
+    await inBatches(wanted, async (batch) => {
+      const missing: CachedObject[] = [];
+      for (const object of batch) {
+        // Another request may have converted it meanwhile, or the CRD has lost its webhook.
+        const shown = this.now(object);
+        if (shown === undefined) missing.push(object);
+        else converted.set(object, shown);
+      }
+      const pairs = await pendingOf(this.#kind()).convert(missing, wanted, (some) => this.#probe(some));
+      for (const [object, shown] of pairs) converted.set(object, shown);
+    });
+    return converted;
   }
 
   async #probe(objects: readonly CachedObject[]): Promise<readonly CachedObject[]> {
