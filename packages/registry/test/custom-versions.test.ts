@@ -194,6 +194,20 @@ test("an object that a webhook fails on fails only lists that have it, and only 
   t.deepEqual(namesOf(await dials("v2").list({ namespace: "" })), ["bad", "good"]);
 });
 
+for (const field of ["labels", "annotations"] as const) {
+  test(`invalid ${field} from a webhook are not stored`, async (t) => {
+    let key = "not valid";
+    const dials = await openWithWebhook(t, ([object]) => {
+      object!.metadata[field] = { [key]: "x" };
+    });
+    const create = () => dials("v2").create(dial("v2", "one", {}), context("ns"));
+    await t.throwsAsync(create(), { message: new RegExp(`returned invalid metadata: metadata.${field}`) });
+    key = "valid";
+    await create();
+    t.deepEqual((await dials("v1").get("ns", "one")).decode().metadata[field], { valid: "x" });
+  });
+}
+
 const selecting = (fields: string) => ({ namespace: "ns", fieldSelector: parseFieldSelector(fields) });
 const namesOf = ({ items }: ListResult) => items.map(({ name }) => name);
 

@@ -73,6 +73,7 @@ export {
   rfc1035LabelName,
   subdomainName,
   validateAnnotations,
+  validateLabels,
   validateManager,
   validateMetadata,
 } from "./validation/metadata.ts";

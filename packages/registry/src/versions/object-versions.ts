@@ -9,6 +9,7 @@ import type { CachedObject } from "../cache/cached-object.ts";
 import { encodeStored, inStoredOrder } from "../cache/stored-bytes.ts";
 import { afterTimeSlice } from "../time-slice.ts";
 import { inBatches, PendingConversions } from "./conversion-batches.ts";
+import { requireValidMetadata } from "./converted-metadata.ts";
 import type { ConvertObjects } from "./object-converter.ts";
 
 /** Bound: objects that are pruned and defaulted between two looks at the time slice. */
@@ -156,7 +157,7 @@ export class ObjectVersions {
     });
   }
 
-  #converted(
+  async #converted(
     objects: readonly KubernetesObject[],
     kind: KindVersions,
     apiVersion: string,
@@ -167,6 +168,9 @@ export class ObjectVersions {
         `no conversion webhook is available to convert ${resource}.${group} to ${apiVersion}`,
       );
     }
-    return this.#convert({ resource: `${resource}.${group}`, objects, apiVersion, webhook: kind.webhook! });
+    const request = { resource: `${resource}.${group}`, objects, apiVersion, webhook: kind.webhook! };
+    const converted = await this.#convert(request);
+    for (const [i, object] of objects.entries()) requireValidMetadata(object, converted[i]!);
+    return converted;
   }
 }
