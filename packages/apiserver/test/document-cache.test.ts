@@ -50,9 +50,34 @@ test("a document is kept for a minute, and an older one is given while it is fet
   t.is(asked, 4);
   body = "3";
   clock.advance(500);
-  await t.throwsAsync(documents.of(remote), { message: "away" });
+  t.deepEqual(await documents.of(remote), { text: "3" }, "the first request after its recovery succeeds");
+});
+
+test("a server that hangs holds up requests for a second, then they get its last result", async (t) => {
+  const clock = new ManualClock();
+  let body = Promise.withResolvers<string>();
+  const send = async () => ({ status: 200, headers: {}, bytes: Buffer.from(await body.promise) });
+  const documents = new DocumentCache({ send }, clock, {
+    request: () => ({ path: "/", user: USER, limitMs: 1 }),
+    read: ({ bytes }) => bytes.toString(),
+  });
+  const afterSecond = () => {
+    const document = documents.of(remote).catch((error: Error) => error.message);
+    clock.advance(1_000);
+    return Promise.race([document, turns().then(() => "waits")]);
+  };
+  t.is(await afterSecond(), "waits", "there is no result yet");
+  body.resolve("1");
+  t.is(await documents.of(remote), "1");
+  body = Promise.withResolvers();
+  clock.advance(3_600_000);
+  t.is(await afterSecond(), "1");
+  t.is(await documents.of(remote), "1");
+  body.reject(new Error("away"));
   await turns();
-  t.deepEqual(await documents.of(remote), { text: "3" });
+  body = Promise.withResolvers();
+  clock.advance(3_600_000);
+  t.is(await afterSecond(), "away");
 });
 
 test("after a long time without requests, neither an old document nor an old failure is given", async (t) => {

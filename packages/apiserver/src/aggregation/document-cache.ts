@@ -1,7 +1,8 @@
 /**
  * Caches the discovery and OpenAPI documents of aggregated API servers for a minute. A stale document is
- * served while a new one is fetched, and a failing server is retried with backoff. A result that has been due
- * for another minute is not served: nothing refreshes it while nobody asks, so it may be of any age.
+ * served while a new one is fetched, and a failing server is retried with backoff. Nothing is refreshed while
+ * nobody asks, so a failure that is due, or a document that has been due for another minute, is served only
+ * if the server is slow to replace it.
  */
 import { createHash } from "node:crypto";
 import { type Clock, messageOf } from "@quorate/base";
@@ -11,6 +12,8 @@ import type { RemoteClient, RemoteRequest } from "./remote-client.ts";
 
 const FRESH_MS = 60_000;
 const FIRST_PAUSE_MS = 500;
+/** Bound: how long a server that hangs holds up every client's discovery, once there is a result. */
+const REFRESH_WAIT_MS = 1_000;
 
 /** The client that sends the requests. */
 type Requester = Pick<RemoteClient, "send">;
@@ -34,7 +37,8 @@ class CachedEntry<T> {
   readonly #read: (response: BufferedResponse) => T;
   readonly #clock: Clock;
   #cached: Cached<T> | undefined;
-  #pending: Promise<T> | undefined;
+  /** Set while a fetch is in flight; resolves once callers are to wait for it no longer. */
+  #refresh: Promise<void> | undefined;
   #dueAt = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
   #failure: Error | undefined;
@@ -52,30 +56,37 @@ class CachedEntry<T> {
   async get(): Promise<T> {
     const overdueMs = this.#clock.now() - this.#dueAt;
     if (overdueMs >= 0) {
-      this.#pending ??= this.#fetch().finally(() => {
-        this.#pending = undefined;
-      });
-      // Avoids an unhandled rejection when no caller waits for it.
-      this.#pending.catch(() => {});
+      this.#refresh ??= this.#startRefresh();
+      if (overdueMs >= FRESH_MS || this.#failure !== undefined) await this.#refresh;
     }
-    if (overdueMs >= FRESH_MS) return this.#pending!;
     if (this.#failure !== undefined) throw this.#failure;
     return this.#cached!.document;
   }
 
-  async #fetch(): Promise<T> {
+  #startRefresh(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const hasResult = this.#cached !== undefined || this.#failure !== undefined;
+    const timer = hasResult ? this.#clock.setTimer(REFRESH_WAIT_MS, resolve) : undefined;
+    void this.#fetch().then(() => {
+      timer?.cancel();
+      this.#refresh = undefined;
+      resolve();
+    });
+    return promise;
+  }
+
+  /** Never rejects: a failure is kept for the callers. */
+  async #fetch(): Promise<void> {
     try {
       const response = await this.#send(this.#cached?.etag);
       this.#cached = this.#taken(response);
       this.#pauseMs = 0;
       this.#failure = undefined;
       this.#dueAt = this.#clock.now() + FRESH_MS;
-      return this.#cached.document;
     } catch (error) {
       this.#pauseMs = Math.min(Math.max(this.#pauseMs * 2, FIRST_PAUSE_MS), FRESH_MS);
       this.#dueAt = this.#clock.now() + this.#pauseMs;
       this.#failure = error instanceof Error ? error : new Error(messageOf(error));
-      throw error;
     }
   }
 
