@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { request as secureRequest } from "node:https";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
+import { mock } from "node:test";
 import { SystemClock, seededRandom, silent } from "@quorate/base";
 import anyTest, { type TestFn } from "ava";
 import { Aggregator } from "../src/aggregation/aggregator.ts";
@@ -193,6 +194,21 @@ test.serial("OpenAPI documents have what its own say", async (t) => {
   t.truthy(index["apis/apps/v1"]);
 });
 
+test.serial("discovery has five seconds to respond, an OpenAPI document has longer", async (t) => {
+  const { client, extension } = t.context;
+  mock.timers.enable({ apis: ["setTimeout"] });
+  t.teardown(() => mock.timers.reset());
+  const lateStatus = async (path: string) => {
+    const [held, response] = [extension.holdNext(), client.get(path)];
+    const respond = await held;
+    mock.timers.tick(5_000);
+    respond();
+    return (await response).status;
+  };
+  t.is(await lateStatus(`/apis/${GROUP}/v1`), 503);
+  t.is(await lateStatus(`/openapi/v3/apis/${GROUP}/v1`), 200);
+});
+
 test.serial("watches and upgrades go through, a redirect does not", async (t) => {
   const { client, started } = t.context;
   for await (const event of client.watch(`${TOYS}?watch=true`)) {
@@ -213,7 +229,7 @@ test.serial("watches and upgrades go through, a redirect does not", async (t) =>
 });
 
 test.serial("what it keeps in a namespace can be deleted by the member's controllers", async (t) => {
-  const { started, extension } = t.context;
+  const { started, client, extension } = t.context;
   const remote = new RemoteServers({
     stores: started.stores,
     random: seededRandom(1),
@@ -229,6 +245,15 @@ test.serial("what it keeps in a namespace can be deleted by the member's control
   t.deepEqual(await remote.empty({ ...boxes, resource: "withdrawn" }, "default"), []);
   const asked = extension.seen.at(-1)!.headers["x-remote-user"];
   t.is(asked, "system:serviceaccount:kube-system:namespace-controller");
+  t.regex(extension.seen.at(-1)!.headers.accept!, /as=PartialObjectMetadataList/);
+  const status = `${API_SERVICES}/v1.${GROUP}/status`;
+  const requests = extension.seen.length;
+  await client.patch(status, "merge", condition("False", "FailedDiscoveryCheck"));
+  await started.stores.latest();
+  t.deepEqual(await remote.namespaced(), { known: [boxes], unknown: [] });
+  await t.throwsAsync(remote.empty(boxes, "default"), { message: /says FailedDiscoveryCheck/ });
+  t.is(extension.seen.length, requests, "an unavailable server is not waited for");
+  await client.patch(status, "merge", condition("True", "Passed"));
   await t.notThrowsAsync(remote.probe(apiService(`v1.${GROUP}`, 1)));
   const failure = await t.throwsAsync(remote.probe(apiService("v2.toys.example.com", 1)));
   const url = `https://${/\d+(\.\d+){3}/.exec(failure.message)![0]}:443/apis/${GROUP}/v2`;

@@ -15,7 +15,7 @@ import type { WatchTracker } from "../verbs/watch-tracker.ts";
 import type { ApiServices } from "./api-services.ts";
 import { identityHeaders } from "./identity-headers.ts";
 import { rejectRedirect } from "./reject-redirect.ts";
-import type { RemoteApi } from "./remote-api.ts";
+import { type RemoteApi, requireAvailable } from "./remote-api.ts";
 import type { RemoteClient } from "./remote-client.ts";
 
 /** Its dependencies. */
@@ -44,6 +44,11 @@ function forwardedTarget({ info, method, rawPath, query }: Exchange): string {
   const segments = info.path.split("/");
   let separators = segments.findLastIndex((segment) => segment !== "") - info.rest.length + 1;
   return rawPath.replace(/\/|%2f/gi, (sent) => (separators-- > 0 ? "/" : sent)) + query.forwarded();
+}
+
+/** Not OpenAPI, which a server may build on the first request for it. */
+function isDiscovery({ isResource, path }: RequestInfo): boolean {
+  return !isResource && !path.startsWith("/openapi/");
 }
 
 /** One instance per server. */
@@ -80,10 +85,7 @@ export class Aggregator {
   async forward(exchange: Exchange, remote: RemoteApi): Promise<void> {
     const { user, info, request } = exchange;
     const target = forwardedTarget(exchange);
-    if (!remote.isAvailable) {
-      const why = remote.reason === "" ? "has not been looked at yet" : `says ${remote.reason}`;
-      throw serviceUnavailable(`service unavailable: APIService "${remote.name}" ${why}`);
-    }
+    requireAvailable(remote);
     const backend = await this.#backendOf(remote);
     const { refusesRedirects = true } = this.#options.settings;
     const isWatch = info.verb === "watch";
@@ -102,7 +104,7 @@ export class Aggregator {
             "x-forwarded-proto": "https",
           }),
         },
-        responseTimeoutMs: !info.isResource ? DISCOVERY_MS : undefined,
+        responseTimeoutMs: isDiscovery(info) ? DISCOVERY_MS : undefined,
         rewrite: refusesRedirects ? rejectRedirect : undefined,
       });
     } finally {

@@ -1,5 +1,13 @@
 /** A group version that an aggregated API server serves, as its APIService describes it. */
-import { isTrueIn, type KubernetesObject, numberIn, objectIn, objectsIn, stringIn } from "@quorate/object";
+import {
+  isTrueIn,
+  type KubernetesObject,
+  numberIn,
+  objectIn,
+  objectsIn,
+  serviceUnavailable,
+  stringIn,
+} from "@quorate/object";
 import type { BackendTls } from "../proxy/backend-address.ts";
 
 /** The order of groups and versions in discovery; higher priorities first. */
@@ -44,6 +52,13 @@ export function remoteApiOf({ metadata, spec, status }: KubernetesObject): Remot
     isAvailable: available?.status === "True",
     reason: stringIn(available, "reason"),
   };
+}
+
+/** Throws a 503 that says why the APIService is unavailable. */
+export function requireAvailable({ name, isAvailable, reason }: RemoteApi): void {
+  if (isAvailable) return;
+  const why = reason === "" ? "has not been looked at yet" : `says ${reason}`;
+  throw serviceUnavailable(`service unavailable: APIService "${name}" ${why}`);
 }
 
 /** The priorities of an APIService. */

@@ -15,7 +15,7 @@ import {
 } from "@quorate/object";
 import { hostPort } from "@quorate/webhook";
 import { BackendPool, type Connect } from "../proxy/backend-pool.ts";
-import { type RemoteApi, remoteApiOf } from "./remote-api.ts";
+import { type RemoteApi, remoteApiOf, requireAvailable } from "./remote-api.ts";
 import { RemoteClient, type RemoteClientOptions } from "./remote-client.ts";
 import { AGGREGATOR_USER } from "./remote-discovery.ts";
 
@@ -40,6 +40,8 @@ export interface RemoteResources {
 
 const LIMIT_MS = 5_000;
 const DELETION_MS = 60_000;
+/** Whole objects may add up to more than a response may have. */
+const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 /** One of several endpoints may be down; one that responds is enough. */
 const MORE_TRIES = 4;
 /** Compat: the statuses that Kubernetes' namespace controller takes for an unsupported verb. */
@@ -95,14 +97,18 @@ export class RemoteServers {
     return { known, unknown };
   }
 
-  /** Deletes all objects of a namespace; resolves with those that are left. */
+  /**
+   * Deletes all objects of a namespace; resolves with those that are left. An unavailable server is not
+   * asked: it may hang, and hold up the deletion of other namespaces.
+   */
   async empty({ group, version, resource }: RemoteResource, namespace: string): Promise<KubernetesObject[]> {
     const remote = (await this.#remotes()).find((one) => one.group === group && one.version === version);
     if (remote === undefined) return [];
+    requireAvailable(remote);
     const path = `${rootOf(remote)}/namespaces/${encodeURIComponent(namespace)}/${resource}`;
     const about = { user: NAMESPACE_CONTROLLER, limitMs: DELETION_MS };
     const list = async (): Promise<KubernetesObject[]> => {
-      const { status, bytes } = await this.#client.send(remote, { ...about, path });
+      const { status, bytes } = await this.#client.send(remote, { ...about, path, accept: METADATA_ONLY });
       if (UNSUPPORTED.has(status)) return [];
       if (status !== 200) throw new Error(`GET ${path}: ${status}`);
       return objectsIn(parseJson(bytes.toString()), "items") as unknown as KubernetesObject[];
@@ -114,7 +120,8 @@ export class RemoteServers {
     if (UNSUPPORTED.has(status)) {
       // The server has no deletecollection: delete one by one.
       for (const { metadata } of found) {
-        await this.#client.send(remote, { ...about, method: "DELETE", path: `${path}/${metadata.name}` });
+        const one = `${path}/${encodeURIComponent(metadata.name ?? "")}`;
+        await this.#client.send(remote, { ...about, method: "DELETE", path: one });
       }
     } else if (status >= 300) throw new Error(`DELETE ${path}: ${status}`);
     return list();
@@ -131,6 +138,7 @@ export class RemoteServers {
   }
 
   async #listResources(remote: RemoteApi): Promise<readonly RemoteResource[]> {
+    requireAvailable(remote);
     const about = { user: AGGREGATOR_USER, limitMs: LIMIT_MS };
     const { status, bytes } = await this.#client.send(remote, { ...about, path: rootOf(remote) });
     if (status !== 200) throw new Error(`the server responded with ${status}`);

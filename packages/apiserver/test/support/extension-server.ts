@@ -37,18 +37,23 @@ export interface ExtensionServer {
   readonly seen: readonly IncomingMessage[];
   /** Whether it knows of the aggregated form of discovery. */
   isModern: boolean;
+  /** Resolves when the next request has arrived, with a function that responds to it. */
+  holdNext(): Promise<() => void>;
   close(): void;
 }
 
 export async function startExtensionServer({ cert, key }: KeyPair): Promise<ExtensionServer> {
   const seen: IncomingMessage[] = [];
   const state = { isModern: true };
-  const boxes = { default: new Set(["one", "two"]), unrouted: new Set(["one"]) };
+  const boxes = { default: new Set(["one", "two?"]), unrouted: new Set(["one"]) };
+  let hold: ((respond: () => void) => void) | undefined;
   const serve = (request: IncomingMessage, response: ServerResponse): void => {
     seen.push(request);
     const namespace = request.url!.includes("/unrouted/") ? "unrouted" : "default";
     if (request.url!.includes("/boxes")) answerBoxes(request, response, boxes[namespace]);
+    else if (hold) hold(() => answer(request, response, state.isModern));
     else answer(request, response, state.isModern);
+    hold = undefined;
   };
   const server = createSecureServer({ cert, key, allowHTTP1: true }, serve as never).listen(0, "127.0.0.1");
   server.on("upgrade", (_request, socket) => {
@@ -67,6 +72,10 @@ export async function startExtensionServer({ cert, key }: KeyPair): Promise<Exte
     set isModern(isModern) {
       state.isModern = isModern;
     },
+    holdNext: () =>
+      new Promise((resolve) => {
+        hold = resolve;
+      }),
     close: () => {
       server.close();
       for (const socket of sockets) socket.destroy();
@@ -84,7 +93,7 @@ function answerBoxes(
   const isRefused = method === "DELETE" && name === undefined;
   // As a server whose router has no entry for it, where `k8s.io/apiserver` says 405.
   const refusal = url.includes("/namespaces/unrouted/") ? 404 : 405;
-  if (method === "DELETE") boxes.delete(name ?? "");
+  if (method === "DELETE") boxes.delete(decodeURIComponent(name ?? ""));
   response.writeHead(isRefused ? refusal : 200, { "content-type": "application/json" });
   response.end(JSON.stringify({ items: [...boxes].map((box) => ({ metadata: { name: box } })) }));
 }
