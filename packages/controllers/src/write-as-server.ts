@@ -48,14 +48,28 @@ export function findServedStore(
 }
 
 /** The object, or undefined if not found. `cached`: read from this member's watch cache, without waiting. */
-export async function findObject(
+export function findObject(
   store: ResourceStore,
   namespace: string,
   name: string,
   cached = false,
 ): Promise<StoredObject | undefined> {
+  return unlessNotFound(store.get(namespace, name, cached ? { resourceVersion: "0" } : undefined));
+}
+
+/** As `findObject`, for callers that read only metadata: it never waits for a conversion webhook. */
+export function findAsStored(
+  store: ResourceStore,
+  namespace: string,
+  name: string,
+  cached = false,
+): Promise<StoredObject | undefined> {
+  return unlessNotFound(store.get(namespace, name, { resourceVersion: cached ? "0" : "", asStored: true }));
+}
+
+async function unlessNotFound(get: Promise<StoredObject>): Promise<StoredObject | undefined> {
   try {
-    return await store.get(namespace, name, cached ? { resourceVersion: "0" } : undefined);
+    return await get;
   } catch (error) {
     if (hasStatus(error, 404)) return undefined;
     throw error;

@@ -5,6 +5,7 @@ import test from "ava";
 import { GarbageCollector } from "../src/garbage/garbage-collector.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
+import { defineConvertedDials } from "./support/converted-dials.ts";
 
 const NAMESPACE = "default";
 
@@ -217,35 +218,11 @@ test("an owner is not orphaned before a dependent whose conversion webhook fails
     if (isDown) throw new Error("the webhook is down");
     return objects.map((object) => ({ ...object, apiVersion }));
   });
-  const names = { plural: "dials", singular: "dial", kind: "Dial", listKind: "DialList" };
-  const schema = { openAPIV3Schema: { type: "object" } };
-  const versionsStoring = (stored: string) =>
-    ["v1", "v2"].map((name) => ({ name, served: true, storage: name === stored, schema }));
-  const webhook = { clientConfig: { url: "https://a" }, conversionReviewVersions: ["v1"] };
-  const spec = {
-    group: "example.com",
-    scope: "Namespaced",
-    names,
-    conversion: { strategy: "Webhook", webhook },
-  };
-  const crds = plane.store("apiextensions.k8s.io", "customresourcedefinitions");
-  const change = async (more: object, subresource?: "status") => {
-    const context = { ...serverContext(plane.clock, ""), subresource: subresource ?? ("" as const) };
-    await crds.update("", "dials.example.com", (crd) => ({ ...crd!, ...more }), context);
-    await plane.stores.latest();
-  };
-  await plane.create("apiextensions.k8s.io", "customresourcedefinitions", {
-    kind: "CustomResourceDefinition",
-    apiVersion: "apiextensions.k8s.io/v1",
-    metadata: { name: "dials.example.com" },
-    spec: { ...spec, versions: versionsStoring("v1") },
-  });
-  const conditions = ["Established", "NamesAccepted"].map((type) => ({ type, status: "True" }));
-  await change({ status: { acceptedNames: names, conditions, storedVersions: ["v1"] } }, "status");
+  const storeAsV2 = await defineConvertedDials(plane);
   const ownerReferences = [ownerOf(await create(plane, "owner"))];
   const metadata = { name: "d", namespace: NAMESPACE, ownerReferences };
   await plane.create("example.com", "dials", { kind: "Dial", apiVersion: "example.com/v1", metadata });
-  await change({ spec: { ...spec, versions: versionsStoring("v2") } });
+  await storeAsV2();
   await remove(plane, "owner", "Orphan");
 
   start(t, plane);
@@ -256,6 +233,21 @@ test("an owner is not orphaned before a dependent whose conversion webhook fails
   await plane.until(at("owner"), isGone);
   const dependent = await plane.find("example.com", "dials", NAMESPACE, "d");
   t.deepEqual([dependent?.metadata.name, dependent?.metadata.ownerReferences], ["d", undefined]);
+});
+
+test("owners whose conversion webhook is down are looked up without it", async (t) => {
+  const plane = await controlPlane(t, () => Promise.reject(new Error("the webhook is down")));
+  const storeAsV2 = await defineConvertedDials(plane);
+  const type = { kind: "Dial", apiVersion: "example.com/v1" };
+  const metadata = { name: "d", namespace: NAMESPACE };
+  const uid = (await plane.create("example.com", "dials", { ...type, metadata })).metadataValue("uid")!;
+  await storeAsV2();
+  await create(plane, "kept", [ownerOf({ name: "d", uid }, type), ownerOf({ name: "gone", uid: "gone" })]);
+  await create(plane, "collected", [ownerOf({ name: "d", uid: "former" }, type)]);
+  start(t, plane);
+  await plane.until(at("collected"), isGone);
+  const kept = await plane.until(at("kept"), (object) => object?.metadata.ownerReferences?.length === 1);
+  t.is(kept?.metadata.ownerReferences?.[0]?.uid, uid);
 });
 
 test("a collector that stops before its graph has synced leaves the orphan finalizer", async (t) => {
@@ -295,7 +287,7 @@ for (const isCycle of [false, true]) {
     });
     store.get = async (namespace, name, ...rest) => {
       const found = await get.call(store, namespace, name, ...rest);
-      if (name !== "middle" || rest[0]) return found;
+      if (name !== "middle" || rest[0]?.resourceVersion) return found;
       store.get = get;
       await store.update(namespace, name, adopt, serverContext(plane.clock, namespace));
       return found;

@@ -1,10 +1,11 @@
 import type { JsonObject, KubernetesObject } from "@quorate/object";
-import type { StoredObject } from "@quorate/registry";
+import type { ConvertObjects, StoredObject } from "@quorate/registry";
 import test, { type ExecutionContext } from "ava";
 import { QuotaStatus } from "../src/quota/quota-status.ts";
 import { usageMeter } from "../src/quota/usage-meter.ts";
 import { changeObject, serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
+import { defineConvertedDials } from "./support/converted-dials.ts";
 
 const NAMESPACE = "default";
 
@@ -21,8 +22,8 @@ function createPod(plane: ControlPlane, name: string, cpu: string, nodeName = ""
   });
 }
 
-async function startedPlane(t: ExecutionContext) {
-  const plane = await controlPlane(t);
+async function startedPlane(t: ExecutionContext, convert?: ConvertObjects) {
+  const plane = await controlPlane(t, convert);
   const controller = new QuotaStatus(plane);
   controller.start();
   t.teardown(() => controller.stop());
@@ -133,11 +134,21 @@ test("a resource that can't be listed keeps its usage, and the others are still 
   await untilUsed("all", { configmaps: "1", pods: "1" });
   const maps = plane.store("", "configmaps");
   const { list } = maps;
-  maps.list = () => Promise.reject(new Error("conversion webhook failed"));
+  maps.list = () => Promise.reject(new Error("an object is unreadable"));
   const context = serverContext(plane.clock, NAMESPACE);
   await maps.delete(NAMESPACE, "a", {}, context);
   await plane.store("", "pods").delete(NAMESPACE, "a", {}, context);
   await untilUsed("all", { configmaps: "1", pods: "0" });
   maps.list = list;
   await untilUsed("all", { configmaps: "0", pods: "0" });
+});
+
+test("custom resources are counted while their conversion webhook is down", async (t) => {
+  const { plane, untilUsed } = await startedPlane(t, () => Promise.reject(new Error("the webhook is down")));
+  const storeAsV2 = await defineConvertedDials(plane);
+  const metadata = { name: "d", namespace: NAMESPACE };
+  await plane.create("example.com", "dials", { kind: "Dial", apiVersion: "example.com/v1", metadata });
+  await storeAsV2();
+  await plane.create("", "resourcequotas", quotaOf("all", { hard: { "count/dials.example.com": "9" } }));
+  await untilUsed("all", { "count/dials.example.com": "1" });
 });

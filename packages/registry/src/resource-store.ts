@@ -13,11 +13,16 @@ import type { StoredObject } from "./stored-object.ts";
 
 export type { CommitTimes };
 
-/** The resourceVersion semantics that a client requested. */
+/** The resourceVersion semantics that a client requested, and whether it needs objects converted. */
 export interface ReadPoint {
   /** undefined or "": most recent. "0": any. */
   readonly resourceVersion?: string;
   readonly resourceVersionMatch?: "" | "NotOlderThan" | "Exact";
+  /**
+   * Custom resources come in the version that they are stored in, so no conversion webhook is called. For
+   * callers that read and select by metadata alone.
+   */
+  readonly asStored?: boolean | undefined;
 }
 
 /** Which objects, as of when, and how many at a time. */
@@ -56,11 +61,6 @@ export interface WatchOptions extends ReadPoint {
    * object ends the watch with an ERROR event, as it does for clients.
    */
   readonly onUnreadable?: ((error: unknown) => void) | undefined;
-  /**
-   * Custom resources come in the version that they are stored in, so no conversion webhook is called. For
-   * watchers that read and select by metadata alone.
-   */
-  readonly asStored?: boolean | undefined;
 }
 
 /** The types of watch events on the wire. */

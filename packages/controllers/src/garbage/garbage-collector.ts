@@ -8,7 +8,7 @@ import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject, ObjectMeta, OwnerReference } from "@quorate/object";
 import type { DeleteOptions, ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { changeObject, findObject, findServedStore, hasStatus, serverContext } from "../write-as-server.ts";
+import { changeObject, findAsStored, findServedStore, hasStatus, serverContext } from "../write-as-server.ts";
 import { type ObjectName, parseGraphKey } from "./graph-key.ts";
 import { OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN, OwnerLookup } from "./owner-lookup.ts";
@@ -105,7 +105,7 @@ export class GarbageCollector implements Controller {
   async #read(name: ObjectName): Promise<Item | undefined> {
     const store = findServedStore(this.#context.stores, name.group, name.resource);
     if (!store) return undefined;
-    const found = await findObject(store, name.namespace, name.name);
+    const found = await findAsStored(store, name.namespace, name.name);
     const metadata = found?.decodeSparsely().metadata;
     return metadata?.uid ? { ...name, store, uid: metadata.uid, metadata } : undefined;
   }

@@ -9,7 +9,7 @@ import type { ObjectMeta, OwnerReference } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 import { parseApiVersion, type ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
-import { findObject } from "../write-as-server.ts";
+import { findAsStored } from "../write-as-server.ts";
 import type { OwnerGraph } from "./owner-graph.ts";
 
 /** The finalizer of foreground deletion. */
@@ -72,7 +72,7 @@ export class OwnerLookup {
       const resource = this.#findResource(owner);
       if (!resource || (resource.namespaced && namespace === "")) return false;
       const store = this.#context.stores.store(resource.group, resource.resource);
-      const found = await findObject(store, resource.namespaced ? namespace : "", name, true);
+      const found = await findAsStored(store, resource.namespaced ? namespace : "", name, true);
       const metadata = found && metadataOf(found);
       if (metadata?.uid !== uid || isWaiting(metadata)) return false;
     }
@@ -95,7 +95,7 @@ export class OwnerLookup {
     if (this.#absent.has(identity)) return "dangling";
     const store = this.#context.stores.store(resource.group, resource.resource);
     const find = async (cached: boolean) => {
-      const found = await findObject(store, namespace, owner.name, cached);
+      const found = await findAsStored(store, namespace, owner.name, cached);
       const metadata = found && metadataOf(found);
       return metadata?.uid === owner.uid ? metadata : undefined;
     };

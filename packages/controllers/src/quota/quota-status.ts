@@ -190,7 +190,7 @@ export class QuotaStatus implements Controller {
     return known.length < sources.length ? Math.min(dueMs, RECHECK_MS) : dueMs;
   }
 
-  /** A resource that can't be listed, as while its conversion webhook is down, does not stop the others. */
+  /** A resource that can't be listed does not stop the others. */
   async #count(
     quota: KubernetesObject,
     tracked: TrackedQuota,
@@ -215,7 +215,8 @@ export class QuotaStatus implements Controller {
     const { stores, clock } = this.#context;
     // The watch begins before the list, so that no deletion falls between them.
     await this.#watch(resource).untilCaughtUp();
-    const { items } = await stores.store(resource.group, resource.resource).list({ namespace });
+    const store = stores.store(resource.group, resource.resource);
+    const { items } = await store.list({ namespace, asStored: true });
     const isClaims = qualifiedName(resource) === "resourceclaims.resource.k8s.io";
     const total: Resources = new Map();
     for await (const item of timeSliced(items)) {

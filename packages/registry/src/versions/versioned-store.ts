@@ -47,12 +47,14 @@ export class VersionedStore extends GenericStore {
 
   override async get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject> {
     const object = (await super.get(namespace, name, point)) as CachedObject;
+    if (point?.asStored) return object;
     // Compat: kube-apiserver serves only a get with a resourceVersion from its cache of converted objects.
     return point?.resourceVersion ? this.#versions.one(object) : this.#versions.anew(object);
   }
 
   override async list(options: ListOptions): Promise<ListResult> {
-    return this.#listed(await super.list(options));
+    const result = await super.list(options);
+    return options.asStored ? result : this.#listed(result);
   }
 
   override async watch(options: WatchOptions): Promise<ObjectWatch> {
