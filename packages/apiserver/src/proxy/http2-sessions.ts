@@ -19,8 +19,11 @@ const CONNECTION_WINDOW_BYTES = 2 ** 30;
 /** The assumed stream limit until the server's SETTINGS arrive. */
 const STREAMS_AT_FIRST = 100;
 const HEADERS_MAX = 10_000;
-const LOOK_MS = 30_000;
-const IDLE_LOOKS_MAX = 3;
+const LOOK_MS = 5_000;
+const IDLE_LOOKS_MAX = 90_000 / LOOK_MS;
+/** Compat: as in client-go, a ping after 30 s of silence, with 15 s for its response. */
+const PING_LOOKS = 30_000 / LOOK_MS;
+const SILENT_LOOKS_MAX = PING_LOOKS + 15_000 / LOOK_MS;
 
 /** One connection, with what is open on it. */
 class Session {
@@ -30,7 +33,7 @@ class Session {
   #streamsMax = STREAMS_AT_FIRST;
   #heard = 0;
   #idleLooks = 0;
-  #isAsked = false;
+  #silentLooks = 0;
   #isRetired: boolean;
 
   constructor(socket: Duplex, isRetired: boolean, gone: (session: Session) => void) {
@@ -84,23 +87,22 @@ class Session {
   }
 
   #look(): void {
-    if (this.#streams === 0) {
-      if (++this.#idleLooks >= IDLE_LOOKS_MAX) this.connection.close();
+    this.#idleLooks = this.#streams === 0 ? this.#idleLooks + 1 : 0;
+    if (this.#idleLooks >= IDLE_LOOKS_MAX) {
+      this.connection.close();
       return;
     }
-    this.#idleLooks = 0;
+    // Also without streams: requests that time out on a dead connection may all fall between two looks.
     const heard = this.#socket.bytesRead ?? 0;
-    const isSilent = heard === this.#heard;
+    this.#silentLooks = heard === this.#heard ? this.#silentLooks + 1 : 0;
     this.#heard = heard;
-    if (!isSilent) return;
-    if (this.#isAsked) {
+    if (this.#silentLooks >= SILENT_LOOKS_MAX) {
       this.connection.destroy(new Error("the server stopped responding"));
-      return;
+    } else if (this.#silentLooks === PING_LOOKS && !this.connection.destroyed) {
+      this.connection.ping((error) => {
+        if (error === null) this.#silentLooks = 0;
+      });
     }
-    this.#isAsked = true;
-    this.connection.ping((error) => {
-      if (error === null) this.#isAsked = false;
-    });
   }
 }
 
