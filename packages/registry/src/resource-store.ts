@@ -88,10 +88,10 @@ export interface ObjectWatch {
   next(into: WatchEvent[], max: number): number;
   onReady(callback: () => void): void;
   /**
-   * Before the first `next`: takes the objects of the initial ADDED events as one list, if there are at least
-   * `countMin`. `next` goes on after them.
+   * Before the first `next`: offers the objects of the initial ADDED events as one list, where they are at
+   * hand. Returns what `take` does; unless that is undefined, `next` goes on after those events.
    */
-  takeInitial?(countMin: number): readonly StoredObject[] | undefined;
+  takeInitial?<T>(take: (objects: readonly StoredObject[]) => T | undefined): T | undefined;
   /** Requests a BOOKMARK event after all pending events; does nothing unless bookmarks are allowed. */
   requestBookmark(): void;
   /** The revision up to which everything has been delivered, as a bookmark would report it. */

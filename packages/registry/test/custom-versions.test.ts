@@ -96,6 +96,23 @@ async function openConverted(t: ExecutionContext) {
   return { dials, requested };
 }
 
+test("a watch offers its initial objects as a list once they are converted", async (t) => {
+  const { dials } = await openConverted(t);
+  for (const name of ["one", "two"]) await dials("v1").create(dial("v1", name, { a: name }), context("ns"));
+  const start = async () => {
+    const watch = await dials("v2").watch({ namespace: "", allowBookmarks: true, sendInitialEvents: true });
+    t.teardown(() => watch.close());
+    const specs = watch.takeInitial!((objects) => objects.map((object) => object.decode().spec));
+    return { specs, reader: new WatchReader(watch) };
+  };
+  const first = await start();
+  t.is(first.specs, undefined);
+  t.regex(String(await first.reader.until(3)), /^ADDED one@\d+,ADDED two@\d+,BOOKMARK @\d+$/);
+  const second = await start();
+  t.deepEqual(second.specs, [{ b: "one" }, { b: "two" }]);
+  t.regex(String(second.reader.take()), /^BOOKMARK @\d+$/);
+});
+
 test("a webhook converts what is stored in another version, in one call for a short list", async (t) => {
   const { dials, requested } = await openConverted(t);
   const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));

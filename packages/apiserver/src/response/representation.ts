@@ -203,7 +203,7 @@ export class Representation {
     return this.#sendChunks(exchange, media, this.#listChunks(exchange, result, codec, media));
   }
 
-  /** The initial events of a watch list as compressed pieces. Not for Tables, whose rows hold ages. */
+  /** The initial events of a watch list as compressed pieces. */
   deflateEvents(events: EncodedItems, codec: ResourceCodec, media: MediaType): Iterable<Piece> {
     return this.#deflated.pieces(`watch,${formOf(codec, media)}`, events);
   }

@@ -14,7 +14,7 @@ import type { ResourceCodec } from "../response/resource-codec.ts";
 import { takesGzip } from "../response/send-chunks.ts";
 import { frameEncoder } from "../response/watch-frames.ts";
 import { openWebSocket, wantsWebSocket } from "../response/web-socket-sink.ts";
-import { CACHED_EVENTS_MIN, initialEvents, sendPieces } from "./deflate-initial-events.ts";
+import { deflateInitialEvents } from "./deflate-initial-events.ts";
 import { OpenWatch } from "./open-watch.ts";
 import { type FrameEncoder, WatchWriter } from "./watch-writer.ts";
 
@@ -52,12 +52,9 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   const writer = new WatchWriter(watch, sink, isMessages ? messageEncoder(frame, media) : frame, open);
   exchange.openResponse = open;
   api.watches.add(writer, lifeMs(request, parsed.timeoutSeconds), exchange.request.socket);
-  const isCached = sink instanceof GzipSink && media.form !== "Table";
-  const initial = isCached && watch.takeInitial?.(CACHED_EVENTS_MIN);
-  const pieces = initial && representation.deflateEvents(initialEvents(initial, frame), codec, media);
   writer.start(
     isWatchList ? () => endInitialEvents(request, sink) : undefined,
-    pieces ? sendPieces(pieces, sink, open) : undefined,
+    sink instanceof GzipSink ? deflateInitialEvents(request, media, { watch, frame, sink, open }) : undefined,
   );
   letOthersIn(request);
   // The parsed query is a fifth of what an open watch would retain. Only Tables and metrics read it later.

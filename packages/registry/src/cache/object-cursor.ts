@@ -100,11 +100,10 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return into.length - before;
   }
 
-  takeInitial(countMin: number): readonly CachedObject[] | undefined {
-    const initial = this.#initial;
-    if (!initial || initial.length < countMin) return undefined;
-    this.#initial = [];
-    return initial;
+  takeInitial<T>(take: (objects: readonly CachedObject[]) => T | undefined): T | undefined {
+    const taken = this.#initial && take(this.#initial);
+    if (taken !== undefined) this.#initial = [];
+    return taken;
   }
 
   onReady(callback: () => void): void {

@@ -62,6 +62,13 @@ export class ObjectVersions {
     return object.show(kind, isFitted || isOther ? json : undefined);
   }
 
+  /** All of them in this version, if that takes no work. */
+  cached(objects: readonly CachedObject[]): readonly CachedObject[] | undefined {
+    const kind = this.#kind();
+    const shown = objects.map((object) => object.shownBy(kind));
+    return shown.every((object) => object !== undefined) ? shown : undefined;
+  }
+
   async one(object: CachedObject): Promise<CachedObject> {
     return this.now(object) ?? (await this.all([object]))[0]!;
   }

@@ -62,6 +62,14 @@ export class VersionedWatch implements ObjectWatch {
     return into.length - before;
   }
 
+  takeInitial<T>(take: (objects: readonly CachedObject[]) => T | undefined): T | undefined {
+    if (this.#selects) return undefined;
+    return this.#watch.takeInitial?.((stored) => {
+      const shown = this.#versions.cached(stored as readonly CachedObject[]);
+      return shown && take(shown);
+    });
+  }
+
   onReady(callback: () => void): void {
     if (this.#isProbing) this.#ready = callback;
     else if (this.#isThinned || this.#held.length > 0) setImmediate(callback);
