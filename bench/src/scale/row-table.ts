@@ -30,6 +30,8 @@ export const FULL_LIST_ROWS: readonly Row[] = [
   { name: "list", title: "full list, protobuf", target: 8 },
   { name: "list-gzip", title: "full list, gzip", target: 5 },
   { name: "watch-list", title: "full list, watch list", target: 8 },
+  { name: "informer", title: "informer's start", target: 8 },
+  { name: "informer-gzip", title: "informer's start, gzip", target: 5 },
   { name: "metadata", title: "full list, metadata only", target: 5 },
   { name: "table", title: "full list, Table", target: 5 },
   { name: "list-json", title: "full list, JSON" },

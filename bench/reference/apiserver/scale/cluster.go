@@ -154,7 +154,8 @@ func slotOf(podName []byte) (pod, generation int, ok bool) {
 // Finishes the replacements of pods that an interrupted run left half done.
 func (c *cluster) repair() {
 	var unbound []int
-	c.controller.watchList(allPods+"fieldSelector=spec.nodeName%3D", func(name []byte) {
+	c.controller.watchList(request{path: allPods + "fieldSelector=spec.nodeName%3D"}, func(pod []byte) {
+		name := field(field(pod, 1), nameField)
 		if pod, _, ok := slotOf(name); ok {
 			unbound = append(unbound, pod)
 		}

@@ -116,14 +116,18 @@ func (c *client) list(r request) (items int) {
 	return items
 }
 
-func (c *client) watchList(path string, each func(name []byte)) (items int) {
-	r := request{method: "GET", path: path + "&watch=true&allowWatchBookmarks=true" + watchList}
+func (c *client) watchList(r request, each func(object []byte)) (items int) {
+	r.method, r.path = "GET", r.path+"&watch=true&allowWatchBookmarks=true"+watchList
 	c.stream(r, func(response *http.Response) error {
 		items = 0
-		return readEvents(countedBody{response.Body}, func(eventType string, metadata []byte) bool {
+		body, err := bodyOf(response)
+		if err != nil {
+			return err
+		}
+		return readEvents(body, func(eventType string, metadata, object []byte) bool {
 			if eventType == "ADDED" {
 				items++
-				each(field(metadata, nameField))
+				each(object)
 			}
 			return !endsInitialEvents(eventType, metadata)
 		})
@@ -133,12 +137,26 @@ func (c *client) watchList(path string, each func(name []byte)) (items int) {
 
 // The ways to list all pods; each returns their number.
 var fullLists = map[string]func(*client) int{
-	"list":       fullList(request{}),
-	"list-gzip":  fullList(request{gzip: true}),
-	"list-json":  fullList(request{accept: asJSON}),
-	"metadata":   fullList(request{accept: asMetadata}),
-	"table":      fullList(request{accept: asTable}),
-	"watch-list": func(c *client) int { return c.watchList(allPods, func([]byte) {}) },
+	"list":          fullList(request{}),
+	"list-gzip":     fullList(request{gzip: true}),
+	"list-json":     fullList(request{accept: asJSON}),
+	"metadata":      fullList(request{accept: asMetadata}),
+	"table":         fullList(request{accept: asTable}),
+	"watch-list":    func(c *client) int { return c.watchList(request{path: allPods}, func([]byte) {}) },
+	"informer":      informerStart(request{}),
+	"informer-gzip": informerStart(request{gzip: true}),
+}
+
+// Decodes and keeps each pod before it reads the next, so the server has to wait for it.
+func informerStart(r request) func(*client) int {
+	r.path = allPods
+	return func(c *client) int {
+		var pods []*core.Pod
+		return c.watchList(r, func(object []byte) {
+			pods = append(pods, new(core.Pod))
+			check(pods[len(pods)-1].Unmarshal(object))
+		})
+	}
 }
 
 func fullList(r request) func(*client) int {

@@ -47,7 +47,7 @@ type watcher struct {
 }
 
 // Passes each event to handle until that returns false or the stream ends.
-func readEvents(body io.Reader, handle func(eventType string, metadata []byte) bool) error {
+func readEvents(body io.Reader, handle func(eventType string, metadata, object []byte) bool) error {
 	var head [4]byte
 	var frame []byte
 	for {
@@ -59,7 +59,8 @@ func readEvents(body io.Reader, handle func(eventType string, metadata []byte) b
 		if _, err := io.ReadFull(body, frame); err != nil {
 			return err
 		}
-		if !handle(string(field(frame, 1)), metadataOf(field(field(frame, 2), 1))) {
+		object := messageOf(field(field(frame, 2), 1))
+		if !handle(string(field(frame, 1)), field(object, 1), object) {
 			return nil
 		}
 	}
@@ -90,7 +91,7 @@ func timeoutSeconds(isFirst bool) int {
 }
 
 func (w *watcher) run(timeouts bool, initial func(name []byte), synced chan struct{}) {
-	handle := func(eventType string, metadata []byte) bool {
+	handle := func(eventType string, metadata, _ []byte) bool {
 		if eventType == "ERROR" {
 			w.fault.Store(new(fmt.Sprint("an ERROR event after resource version ", w.version)))
 			w.version = 0

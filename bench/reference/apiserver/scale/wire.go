@@ -45,12 +45,14 @@ func field(message []byte, wanted protowire.Number) []byte {
 	return nil
 }
 
-func metadataOf(encoded []byte) []byte {
+func messageOf(encoded []byte) []byte {
 	if !bytes.HasPrefix(encoded, []byte(magic)) {
 		fail("expected protobuf, got %.200q", encoded)
 	}
-	return field(field(encoded[len(magic):], contentField), 1)
+	return field(encoded[len(magic):], contentField)
 }
+
+func metadataOf(encoded []byte) []byte { return field(messageOf(encoded), 1) }
 
 type countedBody struct{ io.Reader }
 
@@ -60,15 +62,20 @@ func (body countedBody) Read(into []byte) (int, error) {
 	return count, err
 }
 
+func bodyOf(response *http.Response) (io.Reader, error) {
+	if response.Header.Get("Content-Encoding") == "gzip" {
+		return gzip.NewReader(countedBody{response.Body})
+	}
+	return countedBody{response.Body}, nil
+}
+
 var readers = sync.Pool{New: func() any { return bufio.NewReaderSize(nil, 64<<10) }}
 
 // The pods of a list or of a Table, without holding the response in memory.
 func countItems(response *http.Response) (count int, err error) {
-	var body io.Reader = countedBody{response.Body}
-	if response.Header.Get("Content-Encoding") == "gzip" {
-		if body, err = gzip.NewReader(body); err != nil {
-			return 0, err
-		}
+	body, err := bodyOf(response)
+	if err != nil {
+		return 0, err
 	}
 	reader := readers.Get().(*bufio.Reader)
 	defer readers.Put(reader)
