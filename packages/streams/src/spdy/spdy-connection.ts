@@ -1,9 +1,13 @@
 /**
  * One end of a SPDY/3.1 connection, client or server, on any two-way stream of bytes.
  *
- * Compat: the SPDY library of kubectl, kubelets and container runtimes has no flow control. So we announce
- * our windows and respect the peer's if it announces any; a peer without flow control is throttled by pausing
- * the whole connection.
+ * Compat: the SPDY library of kubectl, kubelets and container runtimes has no flow control. So a server
+ * announces its windows, a client only in reply, and each respects the peer's if it announces any. A peer
+ * without flow control is throttled by pausing the whole connection.
+ *
+ * Safety: a kubelet closes its socket as soon as it has written a command's status. If any frame reaches it
+ * then, its kernel resets the connection and discards the output that is still unsent. So a client sends it
+ * no window updates, and no pings while output may be on its way.
  *
  * Bound: STREAMS_MAX at a time, each with its own bound.
  */
@@ -30,7 +34,7 @@ export interface SpdyOptions {
   readonly onStream?: (stream: SpdyStream) => void;
   /** The idle timeout: the connection ends after this long without a frame; absent: never. */
   readonly idleTimeoutMs?: number;
-  /** The interval of keep-alive pings, which stop load balancers from closing the connection. */
+  /** The interval of pings while the peer is silent: they stop load balancers from closing the connection. */
   readonly pingEveryMs?: number;
 }
 
@@ -61,6 +65,9 @@ export class SpdyConnection implements SpdyLink, FrameListener {
   #peerWindow = Number.POSITIVE_INFINITY;
   #sessionBytes = 0;
   #activeAt = Date.now();
+  /** Whether anything has arrived since a ping was last due. */
+  #hasHeard = false;
+  #hasAnnounced = false;
   #isClosing = false;
   #idleTimer: NodeJS.Timeout | undefined;
   #pingTimer: NodeJS.Timeout | undefined;
@@ -81,9 +88,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
     transport.on("end", () => this.close());
     transport.on("drain", this.#drained);
     guardStream(transport).on("data", this.#read);
-    const window = [1, INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES];
-    this.#send(controlFrame(FRAME.SETTINGS, 0, window));
-    this.grant(0, SESSION_GRANT_BYTES);
+    if (options.isServer) this.#announceWindows();
     this.#watchIdle();
     if (options.pingEveryMs !== undefined) {
       this.#pingTimer = setInterval(() => this.#ping(), options.pingEveryMs).unref();
@@ -145,7 +150,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
   }
 
   grant(streamId: number, bytes: number): void {
-    this.#send(controlFrame(FRAME.WINDOW_UPDATE, 0, [streamId, bytes]));
+    if (this.#hasAnnounced) this.#send(controlFrame(FRAME.WINDOW_UPDATE, 0, [streamId, bytes]));
   }
 
   hold(stream: SpdyStream): void {
@@ -198,6 +203,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
 
   readonly #read = (chunk: Buffer): void => {
     this.#activeAt = Date.now();
+    this.#hasHeard = true;
     if (this.#isClosing) return;
     try {
       this.#reader.read(chunk);
@@ -238,10 +244,18 @@ export class SpdyConnection implements SpdyLink, FrameListener {
     else opening.reject(refusal);
   }
 
+  #announceWindows(): void {
+    if (this.#hasAnnounced) return;
+    this.#hasAnnounced = true;
+    this.#send(controlFrame(FRAME.SETTINGS, 0, [1, INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES]));
+    this.grant(0, SESSION_GRANT_BYTES);
+  }
+
   #readSettings(payload: Buffer): void {
     for (let at = 4; at + 8 <= payload.length; at += 8) {
       if (payload.readUIntBE(at + 1, 3) !== INITIAL_WINDOW_SIZE) continue;
       this.#peerWindow = payload.readUInt32BE(at + 4) & COUNT_MAX;
+      this.#announceWindows();
       for (const stream of this.#streams.values()) stream.widen(this.#peerWindow, 0);
     }
   }
@@ -253,6 +267,10 @@ export class SpdyConnection implements SpdyLink, FrameListener {
   }
 
   #ping(): void {
+    const isHeld = this.#full.size > 0;
+    const isSilent = !this.#hasHeard && !isHeld;
+    this.#hasHeard = isHeld;
+    if (!isSilent) return;
     this.#send(controlFrame(FRAME.PING, 0, [this.#pingId]));
     this.#pingId = (this.#pingId + 2) % COUNT_MAX;
   }
