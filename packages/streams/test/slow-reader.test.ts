@@ -6,7 +6,7 @@ import { WebSocket } from "ws";
 import { acceptWebSocket, closeWebSocket } from "../src/index.ts";
 import { upgradeServer } from "./support/upgrade-server.ts";
 
-test("a client that reads slowly gets all that was sent before the close", async (t) => {
+test.serial("a client that reads slowly gets all that was sent before the close", async (t) => {
   const accepted = Promise.withResolvers<WebSocket | undefined>();
   const port = await upgradeServer(t, (upgrade) => accepted.resolve(acceptWebSocket(upgrade, "")));
   const client = new WebSocket(`ws://127.0.0.1:${port}/`);
@@ -27,4 +27,25 @@ test("a client that reads slowly gets all that was sent before the close", async
   client.resume();
   const [code] = await once(client, "close");
   t.deepEqual([last, code], ["the status", 1000]);
+});
+
+test.serial("a closing WebSocket stays open while its client pings, and no longer", async (t) => {
+  const accepted = Promise.withResolvers<WebSocket | undefined>();
+  const port = await upgradeServer(t, (upgrade) => accepted.resolve(acceptWebSocket(upgrade, "")));
+  const client = new WebSocket(`ws://127.0.0.1:${port}/`);
+  t.teardown(() => client.terminate());
+  await once(client, "open");
+  const server = (await accepted.promise)!;
+  const closed = once(server, "close").then(() => "closed");
+  client.pause();
+  mock.timers.enable({ apis: ["setTimeout"] });
+  t.teardown(() => mock.timers.reset());
+  closeWebSocket(server);
+  for (let count = 0; count < 12; count++) {
+    mock.timers.tick(5_000);
+    client.ping();
+    t.is(await Promise.race([closed, once(server, "ping").then(() => "open")]), "open");
+  }
+  mock.timers.tick(10_000);
+  await closed;
 });

@@ -8,8 +8,8 @@ import type { WebSocket } from "ws";
 /** Bound: what was written and has not reached the connection. */
 const UNSENT_BYTES_MAX = 256 * 1024;
 const GOOD_END = 1000;
-/** How long the peer may take to close its end. */
-const LINGER_MS = 5_000;
+/** How long a silent peer may take to close its end; client-go pings every 5 s. */
+const LINGER_MS = 10_000;
 
 /** Owns the WebSocket: closed with the stream. */
 export class MessageStream extends Duplex {
@@ -68,6 +68,9 @@ export function sendMessage(
 /**
  * Closes gracefully, and forcibly after a timeout. That waits for a slow peer to take what was sent, up to
  * the `closeTimeout` of the WebSocket.
+ *
+ * Safety: the kernel may still hold megabytes for a peer that pings. If the socket were closed, the next ping
+ * would make it reset the connection and discard them.
  */
 export function closeWebSocket(webSocket: WebSocket): void {
   if (webSocket.readyState === webSocket.CLOSED) return;
@@ -82,5 +85,9 @@ export function closeWebSocket(webSocket: WebSocket): void {
     }, LINGER_MS).unref();
   };
   let timer = linger();
+  webSocket.on("ping", () => {
+    clearTimeout(timer);
+    timer = linger();
+  });
   webSocket.once("close", () => clearTimeout(timer));
 }
