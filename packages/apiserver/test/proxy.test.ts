@@ -5,6 +5,7 @@ import { createServer as createSecure, request as secureRequest } from "node:htt
 import { type AddressInfo, connect, type Server, type Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
+import { mock } from "node:test";
 import { connect as connectSecure } from "node:tls";
 import { SystemClock } from "@quorate/base";
 import { builtinSchema } from "@quorate/kinds";
@@ -15,6 +16,7 @@ import { Exchange } from "../src/exchange.ts";
 import { DEFAULT_LIMITS } from "../src/limits.ts";
 import { Backend } from "../src/proxy/backend.ts";
 import { forward } from "../src/proxy/forward.ts";
+import { HALF_CLOSED_MS } from "../src/proxy/join-connections.ts";
 import { readResponse } from "../src/proxy/read-response.ts";
 import { sendStatus } from "../src/response/send-status.ts";
 import { ApiClient, responseOf } from "./support/api-client.ts";
@@ -371,6 +373,35 @@ test("an upgrade that the server never answers ends with the client's request", 
   last().abort();
   await t.notThrowsAsync(once(socket.resume(), "end"));
   socket.destroy();
+});
+
+test.serial("an upgrade that the server never answers ends after the client has exited", async (t) => {
+  const { url, server, last } = await proxied(t, "plain", () => {});
+  const client = connectSecure({ host: "127.0.0.1", port: Number(new URL(url).port), ca: t.context.ca.cert });
+  client.write("GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
+  const [, socket] = (await once(server, "upgrade")) as [unknown, Socket];
+  mock.timers.enable({ apis: ["setTimeout"] });
+  client.resume().end();
+  await once(last().request.socket, "end");
+  mock.timers.tick(HALF_CLOSED_MS);
+  mock.timers.reset();
+  t.is(await text(socket), "");
+});
+
+test.serial("a stop closes a switched connection without waiting for its server", async (t) => {
+  const { url, server, last } = await proxied(t, "plain", () => {});
+  const asked = secureRequest(url, { ca: t.context.ca.cert, headers: UPGRADE }).end();
+  const [, socket] = (await once(server, "upgrade")) as [unknown, Socket];
+  socket.write("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n");
+  const [, client] = (await once(asked, "upgrade")) as [unknown, Socket];
+  mock.timers.enable({ apis: ["setTimeout"] });
+  t.teardown(() => mock.timers.reset());
+  last().endWell!();
+  t.is(await text(client), "");
+  // Only a closed socket resets what it is sent.
+  const write = (error?: Error | null): void => void (error || setImmediate(() => socket.write("a", write)));
+  write();
+  t.regex((await once(socket, "error"))[0].code, /EPIPE|ECONNRESET/);
 });
 
 test("a stream over HTTP/1.1 may be ended by a stop while its backend still sends", async (t) => {

@@ -4,12 +4,14 @@
  */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { type ClientHttp2Stream, constants } from "node:http2";
+import { Socket } from "node:net";
 import { type Duplex, PassThrough, type Readable, type Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { guardStream } from "@quorate/base";
 import { nodeHttp } from "@quorate/http2";
 import { hostPort } from "@quorate/webhook";
 import { type BackendAddress, Dialler, HEADER_BYTES_MAX } from "./backend-address.ts";
+import { deferWriteErrors } from "./defer-write-errors.ts";
 import { Http2Sessions } from "./http2-sessions.ts";
 import { KeepAliveAgent } from "./keep-alive-agent.ts";
 
@@ -139,9 +141,10 @@ export class Backend {
         setHost: false,
         maxHeaderSize: HEADER_BYTES_MAX,
       });
-      guardStream(request).on("upgrade", ({ rawHeaders }, _socket, head) =>
-        resolve({ socket, head, rawHeaders }),
-      );
+      guardStream(request).on("upgrade", ({ rawHeaders }, _socket, head) => {
+        if (socket instanceof Socket) deferWriteErrors(socket);
+        resolve({ socket, head, rawHeaders });
+      });
       request.on("response", (response) => {
         // Node would keep the connection alive, though no pool has it.
         response.on("close", () => socket.destroy());

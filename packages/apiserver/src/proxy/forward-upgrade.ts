@@ -2,10 +2,11 @@
  * Proxies an upgrade request (WebSocket, SPDY/3.1): if the server agrees, both connections are joined and
  * their bytes pass uninspected.
  */
+import { startTimer, type Timer } from "@quorate/base";
 import { serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import type { Backend, BackendRequest, BackendResponse, BackendSwitch } from "./backend.ts";
-import { joinConnections } from "./join-connections.ts";
+import { HALF_CLOSED_MS, joinConnections } from "./join-connections.ts";
 import { sendResponse } from "./send-response.ts";
 
 /** Resolves when both connections have ended, or the server's rejection is sent. */
@@ -34,10 +35,7 @@ export async function forwardUpgrade(
     result.socket.destroy();
     return;
   }
-  exchange.endWell = () => {
-    client.socket.end();
-    result.socket.end();
-  };
+  exchange.endWell = () => result.socket.destroy();
   client.socket.write(switchingHead(result.rawHeaders), "latin1");
   await joinConnections(client, result);
 }
@@ -52,9 +50,19 @@ export async function upgradeFor(
   const leave = (): void => gone.abort();
   if (exchange.isClosed) leave();
   exchange.sink.on("close", leave);
+  // A client that has exited looks like one that has half-closed its connection and still reads.
+  const { socket } = exchange.request;
+  let timer: Timer | undefined;
+  const ended = (): void => {
+    timer = startTimer(HALF_CLOSED_MS, () => exchange.abort(), false);
+  };
+  if (socket.readableEnded) ended();
+  else socket.once("end", ended);
   try {
     return await backend.upgrade(asked, gone.signal);
   } finally {
+    timer?.cancel();
+    socket.off("end", ended);
     exchange.sink.off("close", leave);
   }
 }

@@ -12,7 +12,7 @@ import { giveBlocks, readInto, takeBlock } from "@quorate/http2";
 const UNSENT_BYTES_MAX = 256 * 1024;
 
 /** As `passBytes`. False, with nothing done, unless both are sockets that support it. */
-export function passBlocks(from: Duplex, to: Duplex): boolean {
+export function passBlocks(from: Duplex, to: Duplex, onBytes: () => void): boolean {
   // Safety: only a real socket is known to be done with a buffer when its write callback fires.
   if (!(to instanceof Socket)) return false;
   let block = takeBlock(0);
@@ -34,6 +34,7 @@ export function passBlocks(from: Duplex, to: Duplex): boolean {
   };
   const endTurn = (): void => {
     turnBytes = 0;
+    onBytes();
     flush();
   };
   const filled = (bytes: number): void => {
@@ -47,9 +48,10 @@ export function passBlocks(from: Duplex, to: Duplex): boolean {
     end = 0;
   };
   if (!readInto(from, { room: () => block.subarray(end), filled })) return false;
-  from.on("end", () => {
+  const finish = (): void => {
     flush();
     to.end();
-  });
+  };
+  from.on("end", finish).on("close", finish);
   return true;
 }

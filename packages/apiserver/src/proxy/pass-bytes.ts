@@ -20,14 +20,14 @@ function giveBack(piece: Buffer): void {
   if (buffer instanceof ArrayBuffer && buffer.byteLength === byteLength) buffer.transfer?.(0);
 }
 
-/** Ends `to` after the last byte of `from`, and does nothing where `from` breaks. */
-export function passBytes(from: Duplex, to: Duplex): void {
-  if (from.readableEnded) {
+/** Ends `to` after the last byte read from `from`, also where that breaks. `onBytes` signals traffic. */
+export function passBytes(from: Duplex, to: Duplex, onBytes: () => void): void {
+  if (from.readableEnded || from.destroyed) {
     // It ended before the listener was attached.
     to.end();
     return;
   }
-  if (passBlocks(from, to)) return;
+  if (passBlocks(from, to, onBytes)) return;
   let held: Buffer[] = [];
   let bytes = 0;
   let isPlanned = false;
@@ -63,10 +63,12 @@ export function passBytes(from: Duplex, to: Duplex): void {
     hold();
     if (isPlanned) return;
     isPlanned = true;
+    onBytes();
     setImmediate(flush);
   });
-  from.on("end", () => {
+  const end = (): void => {
     flush();
     to.end();
-  });
+  };
+  from.on("end", end).on("close", end);
 }

@@ -50,6 +50,6 @@ async function unwrapTunnel(
     agreed.socket.destroy();
     return;
   }
-  exchange.endWell = () => agreed.socket.end();
+  exchange.endWell = () => agreed.socket.destroy();
   await joinConnections({ socket: new MessageStream(webSocket), head: Buffer.alloc(0) }, agreed);
 }
