@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
+import { get } from "node:https";
 import { buffer, text } from "node:stream/consumers";
 import {
   ChannelSocket,
@@ -257,4 +258,31 @@ test("nodes/proxy reaches the kubelet itself", async (t) => {
   t.is(said, "said to /metrics?x=1\n");
   const { port } = kubelets.new;
   t.is((await admin.get(`/api/v1/nodes/https:new:${port}/proxy/healthz`)).text, "said to /healthz\n");
+});
+
+test("a command and a followed log that a shutdown cuts short end with an error", async (t) => {
+  const { kubelets } = t.context;
+  const started = await startTestServer();
+  t.teardown(() => started.close());
+  const admin = new ApiClient(started.server.url, started.ca, started.admin);
+  t.teardown(() => admin.close());
+  const kubelet = await startFakeKubelet(started.serving, started.ca, ["spdy/3.1"]);
+  t.teardown(() => kubelet.close());
+  const status = {
+    addresses: [{ type: "InternalIP", address: "127.0.0.1" }],
+    daemonEndpoints: { kubeletEndpoint: { Port: kubelet.port } },
+  };
+  await admin.post("/api/v1/nodes", { kind: "Node", apiVersion: "v1", metadata: { name: "n" }, status });
+  await admin.post(PODS, podOn("p", "n"));
+  const protocol = "v5.channel.k8s.io";
+  const webSocket = openWebSocket({ started, admin, kubelets }, "p/exec?stdout=1&command=hang", protocol);
+  const socket = new ChannelSocket(webSocket, { protocol, readable: [1, 2, 3], channels: 5, isClient: true });
+  await once(webSocket, "open");
+  const asked = get(`${started.server.url}${PODS}/p/log?follow=true`, { ca: started.ca, ...started.admin });
+  const [log] = (await once(asked, "response")) as [IncomingMessage];
+  await Promise.all([
+    t.throwsAsync(text(log), { message: "aborted" }),
+    started.server.stop({ graceMs: 1_000 }),
+  ]);
+  t.regex(readStatus(await text(socket.channels[3]!))?.message ?? "", /the API server is shutting down/);
 });

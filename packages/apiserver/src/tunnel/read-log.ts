@@ -38,7 +38,8 @@ export async function readLog(request: ResourceRequest): Promise<void> {
     await sendMessages(request, response);
     return;
   }
-  exchange.endWell = () => exchange.sink.end();
+  // Safety: a log that a shutdown cuts short must not look complete. One that ends by itself may finish.
+  if (query.isTrue("follow")) exchange.endWell = () => exchange.abort();
   await sendResponse(exchange, { ...response, status: 200, headers: { "content-type": "text/plain" } });
 }
 

@@ -66,11 +66,14 @@ export async function translateCommand(
     channels: 5,
     idleTimeoutMs: IDLE_TIMEOUT_MS,
   });
-  exchange.endWell = () => channels.close();
+  // Safety: client-go takes a close without a status for success.
+  const stopped = Promise.withResolvers<never>();
+  exchange.endWell = () => stopped.reject(new Error("the API server is shutting down"));
   // Compat: an empty message on the first channel of ours tells clients that the connection is established.
   channels.send(options.stdout ? CHANNEL.STDOUT : CHANNEL.ERROR, Buffer.alloc(0), () => {});
   const reportsSuccess = headerOf(agreed, PROTOCOL_VERSION_HEADER) === SPDY_COMMAND_PROTOCOLS[0];
-  const status = await run(connection, channels, options, reportsSuccess).catch((error: unknown) =>
+  const ran = run(connection, channels, options, reportsSuccess);
+  const status = await Promise.race([ran, stopped.promise]).catch((error: unknown) =>
     statusText(failureStatus(messageOf(error)), true),
   );
   await Promise.race([ended(channels.channels[CHANNEL.ERROR], status), channels.closed]);
