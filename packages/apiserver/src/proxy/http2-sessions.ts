@@ -74,6 +74,8 @@ class Session {
   request(headers: OutgoingHttpHeaders, options: ClientSessionRequestOptions): ClientHttp2Stream {
     const stream = this.connection.request(headers, options);
     this.#streams++;
+    // Short requests, such as scrapes, come and go between two looks.
+    this.#idleLooks = 0;
     stream.once("close", () => {
       if (--this.#streams === 0 && this.#isRetired) this.connection.close();
     });
