@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { type AddressInfo, connect } from "node:net";
+import { Readable } from "node:stream";
 import { gunzipSync, gzipSync } from "node:zlib";
 import anyTest, { type TestFn } from "ava";
-import { proxiedLink } from "../src/proxy/page-links.ts";
+import { proxiedLink, rewriteLinks } from "../src/proxy/page-links.ts";
 import { ApiClient, type Json } from "./support/api-client.ts";
 import { startTestServer, type TestServer } from "./support/test-server.ts";
 
@@ -113,6 +114,15 @@ test("links of pages and redirects lead back through the proxy", async (t) => {
   t.throws(() => gunzipSync(zipped.bytes));
 });
 
+test("a rewritten page is sent in large pieces, and none waits for the next", async (t) => {
+  const body = new Readable({ read() {} });
+  const response = { status: 200, headers: { "content-type": "text/html" }, body, isWhole: () => true };
+  const page = await rewriteLinks(response, { prefix: "/p", hosts: [] });
+  body.push('<a href="/a">b</a>'.repeat(100));
+  const [first] = await once(page.body, "data");
+  t.is(String(first), '<a href="/p/a">b</a>'.repeat(100));
+});
+
 test("a link is changed only where it leads to the server, and not through the proxy yet", (t) => {
   const source = { prefix: "/p", hosts: ["10.1.0.5:80", "api:6443"] };
   const links: Record<string, string> = {
@@ -122,6 +132,7 @@ test("a link is changed only where it leads to the server, and not through the p
     "https://elsewhere/a": "https://elsewhere/a",
     "//elsewhere/a": "//elsewhere/a",
     "/p/a": "/p/a",
+    "/p?a": "/p?a",
     "/pa": "/p/pa",
     "a/b": "a/b",
     "": "",
@@ -175,4 +186,11 @@ test.serial("a request for a service goes to one of its pods that are ready", as
   t.like(await ask(context, `${SERVICES}/web:http/proxy/y`), { url: "/y" });
   t.true(context.asked.every((address) => address === "10.1.0.5:8080"));
   t.regex(await ask(context, `${SERVICES}/web:81/proxy/`), /^503 .*no service port 81 found/);
+});
+
+test("a missing service has no endpoints, unless its port is requested by number", async (t) => {
+  for (const name of ["none", "none:http", "https:none:"]) {
+    t.regex(await ask(t.context, `${SERVICES}/${name}/proxy/`), /^503 .*no endpoints available for service/);
+  }
+  t.regex(await ask(t.context, `${SERVICES}/none:80/proxy/`), /^404 /);
 });

@@ -54,13 +54,15 @@ interface Place {
   readonly attrs?: Readonly<Record<string, Place>>;
 }
 
+/** Bound: of the tokens that are joined for one write. */
+const PIECE_BYTES = 64 * 1024;
 const LINK = /^(?:[a-z][a-z\d+.-]*:)?(?:\/\/([^/?#]*))?([^?#]*)(.*)$/is;
 
 /** Where a link leads through the proxy; the link itself where it does so already, or leads elsewhere. */
 export function proxiedLink(link: string, { prefix, hosts }: PageSource): string {
   const [, host, path = "", rest = ""] = LINK.exec(link.trim()) ?? [];
   if (!path.startsWith("/") || (host !== undefined && !hosts.includes(host))) return link;
-  return path.startsWith(`${prefix}/`) ? `${path}${rest}` : `${prefix}${path}${rest}`;
+  return `${path}/`.startsWith(`${prefix}/`) ? `${path}${rest}` : `${prefix}${path}${rest}`;
 }
 
 /** The response with its links changed. Pages in an encoding other than gzip are left alone. */
@@ -98,15 +100,36 @@ async function rewritten(body: Readable, isZipped: boolean, source: PageSource):
     readableObjectMode: true,
     transform: (bytes: Buffer, _encoding, done) => done(null, bytes.toString("latin1")),
   });
-  const toBytes = new Transform({
-    decodeStrings: false,
-    transform: (text: string, _encoding, done) => done(null, Buffer.from(text, "latin1")),
-  });
+  const toBytes = joinTokens();
   // An error surfaces in the last stream.
   const ended = (): void => {};
   if (isZipped) pipeline(body, createGunzip(), toText, rewriter, toBytes, ended);
   else pipeline(body, toText, rewriter, toBytes, ended);
   return toBytes;
+}
+
+/** The rewriter emits each token on its own; those of one piece of the page become one write. */
+function joinTokens(): Transform {
+  let held = "";
+  const flush = (): void => {
+    const bytes = Buffer.from(held, "latin1");
+    held = "";
+    if (bytes.length > 0) joined.push(bytes);
+  };
+  const joined: Transform = new Transform({
+    decodeStrings: false,
+    transform(text: string, _encoding, done) {
+      if (held === "") process.nextTick(flush);
+      held += text;
+      if (held.length >= PIECE_BYTES) flush();
+      done();
+    },
+    flush(done) {
+      flush();
+      done();
+    },
+  });
+  return joined;
 }
 
 function escaped(link: string): string {
