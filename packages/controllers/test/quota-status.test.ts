@@ -42,7 +42,15 @@ async function startedPlane(t: ExecutionContext, convert?: ConvertObjects) {
         return true;
       },
     });
-  return { plane, untilUsed, changePod };
+  const charge = (name: string, used: Record<string, string>) =>
+    changeObject(plane.store("", "resourcequotas"), plane.clock, {
+      ...{ namespace: NAMESPACE, name, subresource: "status" },
+      change: (quota) => {
+        quota.status = { ...quota.status, used };
+        return true;
+      },
+    });
+  return { plane, untilUsed, changePod, charge };
 }
 
 test("usage follows pods that are created, finish and are deleted", async (t) => {
@@ -57,6 +65,25 @@ test("usage follows pods that are created, finish and are deleted", async (t) =>
   await untilUsed("all", { cpu: "1500m", pods: "2", "count/pods": "3" });
   await plane.store("", "pods").delete(NAMESPACE, "b", {}, serverContext(plane.clock, NAMESPACE));
   await untilUsed("all", { cpu: "500m", pods: "1", "count/pods": "2" });
+});
+
+test("a deletion leaves the charges of pods that are not stored yet", async (t) => {
+  const { plane, untilUsed, charge } = await startedPlane(t);
+  plane.clock.now = () => 0;
+  await createPod(plane, "a", "1");
+  await plane.create("", "resourcequotas", quotaOf("all", { hard: { pods: "5" } }));
+  await untilUsed("all", { pods: "1" });
+  await charge("all", { pods: "5" });
+  await plane.store("", "pods").delete(NAMESPACE, "a", {}, serverContext(plane.clock, NAMESPACE));
+  await untilUsed("all", { pods: "4" });
+});
+
+test("the charge of a write that failed is released without a resync", async (t) => {
+  const { plane, untilUsed, charge } = await startedPlane(t);
+  await plane.create("", "resourcequotas", quotaOf("all", { hard: { pods: "5" } }));
+  await untilUsed("all", { pods: "0" });
+  await charge("all", { pods: "5" });
+  await untilUsed("all", { pods: "0" });
 });
 
 test("a pod that is stuck in Terminating is released one grace period after its deletion time", async (t) => {

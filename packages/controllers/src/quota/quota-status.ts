@@ -1,22 +1,27 @@
 /**
  * resourcequota-controller: writes the limits and the usage of each ResourceQuota into its status, which
  * admission enforces and charges. It watches only the resources that some quota counts.
- *
- * Safety: admission charges an object before it is stored, so a count may miss it. As in
- * kube-controller-manager, usage is therefore lowered only when something was released, or at a resync.
  */
 import { addExtendedResources } from "@quorate/admission";
 import { WorkQueue } from "@quorate/client/work-queue";
 import { addAll, type Resources, resourcesOf } from "@quorate/kinds";
-import { hasField, jsonEqual, type KubernetesObject, objectJson, stringMapIn } from "@quorate/object";
+import {
+  hasField,
+  jsonEqual,
+  type KubernetesObject,
+  objectJson,
+  Quantity,
+  stringMapIn,
+} from "@quorate/object";
 import { ObjectInformer, ObjectLookup, type StoredObject, timeSliced } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
+import { chargedUsage, excessOver, IN_FLIGHT_MS, type Surplus } from "./charged-usage.ts";
 import { countedResources, qualifiedName } from "./counted-resources.ts";
 import { resourcesAt, type UsageMeter, usageMeter } from "./usage-meter.ts";
 
-/** As --resource-quota-sync-period. It releases the charges of failed writes, and of stuck pods. */
+/** As --resource-quota-sync-period. It releases the usage of stuck pods. */
 const RESYNC_MS = 300_000;
 /** While a quota names a resource that is not served. */
 const RECHECK_MS = 10_000;
@@ -27,8 +32,11 @@ const CONCURRENCY = 5;
 interface TrackedQuota {
   /** The uid and the spec. */
   readonly identity: string;
-  /** When usage may next be lowered, by `clock.now()`. */
-  lowersAtMs: number;
+  /** As the informer saw it last. */
+  used: Resources;
+  /** By objects, and not yet subtracted from the usage. */
+  released: Resources;
+  surplus?: Surplus | undefined;
   /** By counted resource. */
   counted: Map<string, UsageMeter>;
 }
@@ -80,9 +88,17 @@ export class QuotaStatus implements Controller {
     const { metadata, spec = {}, status } = stored.decode();
     const identity = `${metadata.uid} ${objectJson(spec)}`;
     const quotas = this.#quotas.get(namespace) ?? new Map<string, TrackedQuota>();
-    // Admission's charges change only the status.
-    if (quotas.get(name)?.identity === identity && hasField(status, "hard")) return;
-    this.#quotas.set(namespace, quotas.set(name, { identity, lowersAtMs: 0, counted: new Map() }));
+    const used = resourcesOf(stringMapIn(status, "used"));
+    const tracked = quotas.get(name);
+    // Admission's charges change only the status. No object follows a charge whose write fails.
+    if (tracked?.identity === identity && hasField(status, "hard")) {
+      const isCharged = excessOver(used, tracked.used).size > 0;
+      if (isCharged) this.#queue?.addAfter(`${namespace}/${name}/batch`, NEW_OBJECTS_MS);
+      tracked.used = used;
+      return;
+    }
+    quotas.set(name, { identity, used, released: new Map(), counted: new Map() });
+    this.#quotas.set(namespace, quotas);
     this.#queue?.add(`${namespace}/${name}`);
   }
 
@@ -126,9 +142,7 @@ export class QuotaStatus implements Controller {
   #recount(resource: ResourceTable): void {
     for (const [namespace, quotas] of this.#quotas) {
       for (const [name, quota] of quotas) {
-        if (!quota.counted.has(qualifiedName(resource))) continue;
-        quota.lowersAtMs = 0;
-        this.#queue?.add(`${namespace}/${name}`);
+        if (quota.counted.has(qualifiedName(resource))) this.#queue?.add(`${namespace}/${name}`);
       }
     }
   }
@@ -142,7 +156,8 @@ export class QuotaStatus implements Controller {
       const key = `${namespace}/${name}`;
       if (previous === undefined) this.#queue?.addAfter(`${key}/batch`, NEW_OBJECTS_MS);
       else if (object === undefined || measure(object).text !== measure(previous).text) {
-        quota.lowersAtMs = 0;
+        const left = object === undefined ? new Map() : measure(object).resources;
+        addAll(quota.released, excessOver(measure(previous).resources, left));
         this.#queue?.add(key);
       }
     }
@@ -164,29 +179,32 @@ export class QuotaStatus implements Controller {
     const hard = stringMapIn(quota.spec, "hard");
     const sources = Object.keys(hard).map((one) => [one, countedResources(one, schema)] as const);
     const known = sources.filter(([, resources]) => resources.length > 0).map(([one]) => one);
-    const lowers = tracked.lowersAtMs <= clock.now();
-    if (lowers) tracked.lowersAtMs = clock.now() + RESYNC_MS;
-    try {
-      const counted = new Set(sources.flatMap(([, resources]) => resources));
-      const { total, failures } = await this.#count(quota, tracked, counted);
-      const uncounted = new Set(
-        sources.filter(([, resources]) => resources.some((one) => failures.has(one))).map(([one]) => one),
-      );
-      await changeObject(store, clock, {
-        ...{ namespace, name, uid: quota.metadata.uid, subresource: "status", manager: this.name },
-        change: (current) => {
-          // A charge since the quota was read may be for an object that the count has missed.
-          const isCharged = !jsonEqual(current.status, quota.status);
-          if (lowers && isCharged) tracked.lowersAtMs = 0;
-          return setStatus(current, hard, usedOf(current, known, { total, uncounted }, lowers && !isCharged));
-        },
-      });
-      if (failures.size > 0) throw failures.values().next().value;
-    } catch (error) {
-      if (lowers) tracked.lowersAtMs = 0;
-      throw error;
+    const released = new Map(tracked.released);
+    const begunAtMs = clock.now();
+    const counted = new Set(sources.flatMap(([, resources]) => resources));
+    const { total: all, failures } = await this.#count(quota, tracked, counted);
+    const total: Resources = new Map();
+    for (const [one, resources] of sources) {
+      const isCounted = resources.length > 0 && !resources.some((resource) => failures.has(resource));
+      if (isCounted) total.set(one, all.get(one) ?? Quantity.zero);
+      else released.delete(one);
     }
-    const dueMs = Math.max(tracked.lowersAtMs - clock.now(), NEW_OBJECTS_MS);
+    let { surplus } = tracked;
+    await changeObject(store, clock, {
+      ...{ namespace, name, uid: quota.metadata.uid, subresource: "status", manager: this.name },
+      change: (current) => {
+        const stored = resourcesOf(stringMapIn(current.status, "used"));
+        const next = chargedUsage(stored, { total, released, begunAtMs }, tracked.surplus, clock.now());
+        surplus = next.surplus;
+        return setStatus(current, hard, usedOf(known, next.used, stored));
+      },
+    });
+    tracked.surplus = surplus;
+    tracked.released = excessOver(tracked.released, released);
+    if (failures.size > 0) throw failures.values().next().value;
+    const dueMs = surplus
+      ? Math.max(surplus.sinceMs + IN_FLIGHT_MS - clock.now(), NEW_OBJECTS_MS)
+      : RESYNC_MS;
     return known.length < sources.length ? Math.min(dueMs, RECHECK_MS) : dueMs;
   }
 
@@ -231,19 +249,11 @@ export class QuotaStatus implements Controller {
   }
 }
 
-/** The names in `uncounted` keep their usage, or stay without one. */
-function usedOf(
-  quota: KubernetesObject,
-  names: readonly string[],
-  { total, uncounted }: { readonly total: Resources; readonly uncounted: ReadonlySet<string> },
-  lowers: boolean,
-): Record<string, string> {
-  const before = resourcesOf(stringMapIn(quota.status, "used"));
+/** The names that could not be counted keep their stored usage, or stay without one. */
+function usedOf(names: readonly string[], used: Resources, stored: Resources): Record<string, string> {
   const entries = names.flatMap((name) => {
-    const [old, counted] = [before.get(name), total.get(name)];
-    if (uncounted.has(name)) return old === undefined ? [] : [[name, String(old)]];
-    const keepsOld = !lowers && old !== undefined && (counted === undefined || old.compare(counted) > 0);
-    return [[name, String((keepsOld ? old : counted) ?? 0)]];
+    const quantity = used.get(name) ?? stored.get(name);
+    return quantity === undefined ? [] : [[name, String(quantity)]];
   });
   return Object.fromEntries(entries);
 }
