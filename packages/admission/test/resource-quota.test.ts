@@ -1,4 +1,4 @@
-import type { KubernetesObject } from "@quorate/object";
+import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { usageOf } from "../src/plugins/limits/quota-usage.ts";
 import { type AdmissionFixture, account, pod } from "./support/admission-fixture.ts";
 import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
@@ -89,6 +89,38 @@ test(
 );
 
 /** Whether a claim may grow at all is another plugin's business. */
+/** Changes a quota's status as another server would, just before the next charge is written. */
+function changeBeforeCharge(fixture: AdmissionFixture, name: string, status: JsonObject): void {
+  const quotas = fixture.stores.store("", "resourcequotas");
+  const { update } = quotas;
+  quotas.update = async (...call) => {
+    quotas.update = update;
+    await quotas.update("default", name, (quota) => ({ ...quota!, status }), call[3]);
+    return quotas.update(...call);
+  };
+}
+
+test(
+  "a limit that is removed during admission denies nothing",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { configmaps: "5", "count/configmaps": "5" });
+    changeBeforeCharge(fixture, "quota", { hard: { configmaps: "5" }, used: { configmaps: "0" } });
+    await fixture.admit(configMap);
+    t.deepEqual(await usedOf(fixture), { configmaps: "1" });
+  }),
+);
+
+test(
+  "a write that loses the last room of one quota to another server is not charged to the others",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { configmaps: "100" });
+    await addQuota(fixture, { configmaps: "1" }, {}, "tight");
+    changeBeforeCharge(fixture, "tight", { hard: { configmaps: "1" }, used: { configmaps: "1" } });
+    t.regex((await rejectionOf(t, () => fixture.admit(configMap))).message, /exceeded quota: tight/);
+    t.deepEqual(await usedOf(fixture), { configmaps: "0" });
+  }),
+);
+
 const NO_RESIZE = { disabled: ["PersistentVolumeClaimResize"] };
 
 test(

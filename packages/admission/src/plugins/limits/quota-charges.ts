@@ -3,7 +3,7 @@
  * batches all requests that arrived meanwhile: separate writes would conflict over and over.
  */
 import type { Clock } from "@quorate/base";
-import { type Resources, resourcesOf } from "@quorate/kinds";
+import { addAll, type Resources, resourcesOf } from "@quorate/kinds";
 import { formatTime, type KubernetesObject, StatusError, stringMapIn } from "@quorate/object";
 import type { ObjectStores, ResourceStore } from "@quorate/registry";
 import type { AdmissionRequest } from "../../admission.ts";
@@ -65,13 +65,18 @@ export class QuotaCharges {
   /** Returns the charges that fit, and rejects the others. */
   async #settle(namespace: string, batch: readonly Charge[]): Promise<readonly Charge[]> {
     let left = batch;
+    const names = [...new Set(batch.flatMap(({ wanted }) => [...wanted.keys()]))];
     // Safety: no quota is charged until all have room, or rejected attempts would exhaust the others.
     if (batch.some(({ wanted }) => wanted.size > 1)) {
       const quotas = (await this.#quotas.list({ namespace })).items.map((item) => item.decode());
+      // Another server may still take the last room, and the quotas charged before then keep the charge.
+      const rooms = new Map(quotas.map((quota) => [quota.metadata.name, roomFor(batch, quota)]));
+      names.sort((a, b) => (rooms.get(a) ?? 0) - (rooms.get(b) ?? 0));
       left = rejectOverQuota(left, addUse(quotas, left));
     }
     const context = { ...WRITER, namespace, now: formatTime(this.#clock.wallMs()) };
-    for (const name of new Set(left.flatMap(({ wanted }) => [...wanted.keys()]))) {
+    for (const name of names) {
+      if (!left.some(({ wanted }) => wanted.has(name))) continue;
       let rejections = new Map<Charge, unknown>();
       const take = (quota: KubernetesObject | undefined): KubernetesObject => {
         rejections = addUse([quota!], left);
@@ -87,6 +92,17 @@ export class QuotaCharges {
     }
     return left;
   }
+}
+
+/** How many times all of `charges` fit into what is left of a quota. */
+function roomFor(charges: readonly Charge[], { metadata, status }: KubernetesObject): number {
+  const total: Resources = new Map();
+  for (const { wanted } of charges) addAll(total, wanted.get(metadata.name!) ?? new Map());
+  const used = resourcesOf(stringMapIn(status, "used"));
+  const hard = resourcesOf(stringMapIn(status, "hard"));
+  const amount = (list: Resources, key: string) => Number(list.get(key)?.milliValue() ?? 0);
+  const rooms = [...total.keys()].map((key) => (amount(hard, key) - amount(used, key)) / amount(total, key));
+  return Math.min(Number.MAX_VALUE, ...rooms);
 }
 
 /** Adds to `quotas`, in place, each charge that fits into all of them; returns why the others don't. */
@@ -116,11 +132,13 @@ function rejectOverQuota(charges: readonly Charge[], rejections: ReadonlyMap<Cha
 function usedAfter(
   request: AdmissionRequest,
   quota: KubernetesObject,
-  wanted: Resources,
+  usage: Resources,
 ): Record<string, string> {
   const name = quota.metadata.name ?? "";
   const used = resourcesOf(stringMapIn(quota.status, "used"));
   const hard = resourcesOf(stringMapIn(quota.status, "hard"));
+  // A limit may have been removed since the request was checked against the cached quota.
+  const wanted = new Map([...usage].filter(([key]) => hard.has(key)));
   const unknown = [...wanted.keys()].filter((key) => !used.has(key)).sort();
   if (unknown.length > 0) {
     throw deny(request, `status unknown for quota: ${name}, resources: ${unknown.join(",")}`);
