@@ -20,6 +20,7 @@ import type { WriteOutcome } from "../object-writer.ts";
 import type { DeleteOptions, DeleteResult, WriteContext } from "../resource-store.ts";
 import { deletionFinalizers } from "./deletion-finalizers.ts";
 import { isRejection } from "./is-rejection.ts";
+import { mayRetry } from "./may-retry.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 /** Which object to delete, and how. */
@@ -30,8 +31,6 @@ export interface DeleteRequest {
   readonly context: WriteContext;
 }
 
-/** Bound: attempts on conflicts with concurrent writes. */
-const TRIES_MAX = 100;
 const OUT_OF_SPACE = 507;
 
 /** Deletes an object, or begins to. */
@@ -48,7 +47,8 @@ export async function deleteObject(
     current = await environment.reader.get(namespace, name);
     isNewest = true;
   }
-  for (let tries = 1; tries <= TRIES_MAX; tries++) {
+  for (let tries = 1; ; tries++) {
+    const { revision } = current;
     try {
       const done = await attempt(environment, request, key, current);
       if (done === "unchanged") {
@@ -67,8 +67,10 @@ export async function deleteObject(
       current = fresh;
       isNewest = true;
     }
+    if (!mayRetry(request.context, tries, current.revision !== revision)) {
+      throw conflict(environment.resource, name);
+    }
   }
-  throw conflict(environment.resource, name);
 }
 
 type Attempt = DeleteResult | "unchanged" | { readonly current: CachedObject | undefined };
@@ -102,7 +104,7 @@ async function attempt(
     context.committed?.(outcome.took);
     if (begun || !hasNoTimeLeft(environment, next)) return { object: outcome.object, deleted: false };
     // Compat: watchers see the deletionTimestamp before the DELETED event.
-    return removeMarked(environment, key, outcome.object);
+    return removeMarked(environment, key, outcome.object, context);
   }
   if (context.dryRun) return { object: current, deleted: true };
   const companions = hooks.companions && (await hooks.companions(undefined, object, context));
@@ -131,10 +133,11 @@ async function removeMarked(
   { writer, resource }: WriteEnvironment,
   key: string,
   marked: CachedObject,
+  context: WriteContext,
 ): Promise<DeleteResult> {
   const uid = marked.metadataValue("uid");
   let last = marked;
-  for (let tries = 1; tries <= TRIES_MAX; tries++) {
+  for (let tries = 1; ; tries++) {
     const outcome = await writer.remove(key, last.revision);
     if (outcome.removed) return { object: last.atRevision(outcome.revision), deleted: true };
     const { current } = outcome;
@@ -142,9 +145,9 @@ async function removeMarked(
     const { metadata } = current?.decode() ?? marked.decode();
     if (current === undefined || metadata.uid !== uid) return { object: last, deleted: true };
     if ((metadata.finalizers?.length ?? 0) > 0) return { object: current, deleted: false };
+    if (!mayRetry(context, tries, current.revision !== last.revision)) throw conflict(resource, marked.name);
     last = current;
   }
-  throw conflict(resource, marked.name);
 }
 
 /**

@@ -29,6 +29,7 @@ import type { WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
 import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";
+import { mayRetry } from "./may-retry.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
 import { UpdateTurn } from "./update-turn.ts";
 import { validationFailure } from "./validation-failure.ts";
@@ -60,8 +61,6 @@ interface Origin {
   readonly isNewest: boolean;
 }
 
-/** Bound: attempts on conflicts with concurrent writes. */
-const TRIES_MAX = 100;
 /** Bound: warnings about the errors of a stored object. */
 const STORED_ERRORS_SHOWN_MAX = 10;
 const ENVELOPE_BYTES_MAX = 100;
@@ -82,7 +81,9 @@ export async function updateObject(
       try {
         const done = await attempt(environment, request, turn, origin);
         if ("object" in done) return done;
-        if (tries >= TRIES_MAX) throw conflict(environment.resource, request.name);
+        const isOvertaken = done.current?.revision !== origin.object?.revision;
+        if (!mayRetry(request.context, tries, isOvertaken))
+          throw conflict(environment.resource, request.name);
         origin = { object: done.current, isNewest: true };
       } catch (error) {
         if (origin.isNewest || !isRejection(error)) throw error;
