@@ -45,6 +45,8 @@ export interface AdmissionRequest extends AdmissionTarget {
   readonly object: KubernetesObject | undefined;
   /** Absent for CREATE and CONNECT. Shared: must not be changed. */
   readonly oldObject: KubernetesObject | undefined;
+  /** The same object in every attempt of one client request; only its identity has a meaning. */
+  readonly origin?: object;
   /** Milliseconds until the request times out; absent: no limit. */
   timeLeftMs?(): number;
   /** Adds a string to the Warning headers of the response. */

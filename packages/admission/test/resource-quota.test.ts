@@ -1,3 +1,4 @@
+import { ManualClock } from "@quorate/base";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { usageOf } from "../src/plugins/limits/quota-usage.ts";
 import { type AdmissionFixture, account, pod } from "./support/admission-fixture.ts";
@@ -311,15 +312,34 @@ test(
   }),
 );
 
+const retryClock = new ManualClock();
+
 test(
-  "a service that is tried again with another address is charged once",
-  withFixture(async (t, fixture) => {
-    await addQuota(fixture, { services: "5" });
-    for (const uid of ["a", "a", "b"]) {
-      await fixture.admit({ kind: "Service", apiVersion: "v1", metadata: { name: "s", uid } });
-    }
-    t.deepEqual(await usedOf(fixture), { services: "2" });
-  }),
+  "a write that is tried again is charged only for what it needs more",
+  withFixture(
+    async (t, fixture) => {
+      await addQuota(fixture, { services: "5", "services.nodeports": "5" });
+      const service = (type: string, ...ports: number[]): KubernetesObject => ({
+        kind: "Service",
+        apiVersion: "v1",
+        metadata: { name: "s" },
+        spec: { type, ports: ports.map((port) => ({ port })) },
+      });
+      const [a, b] = [{}, {}];
+      for (const origin of [a, a, b]) await fixture.admit(service("ClusterIP", 80), { origin });
+      const update = { operation: "UPDATE", oldObject: service("ClusterIP", 80), origin: {} } as const;
+      for (const ports of [[80], [80], [80, 81]]) await fixture.admit(service("NodePort", ...ports), update);
+      t.deepEqual(await usedOf(fixture), { services: "2", "services.nodeports": "2" });
+      retryClock.advance(2_000);
+      await fixture.admit(service("ClusterIP", 80), { origin: a });
+      t.deepEqual(
+        await usedOf(fixture),
+        { services: "3", "services.nodeports": "2" },
+        "an old charge may be gone",
+      );
+    },
+    { clock: retryClock },
+  ),
 );
 
 const LIMITED_CPU = {

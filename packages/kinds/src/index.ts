@@ -10,6 +10,7 @@ export { dropInitContainerAnnotations } from "./core/pod/annotations.ts";
 export {
   addAll,
   containerResources,
+  excessOver,
   type Half,
   podResources,
   type Resources,

@@ -4,7 +4,7 @@
  */
 
 import type { Authorizer, UserInfo } from "@quorate/auth";
-import { SystemClock, seededRandom } from "@quorate/base";
+import { type Clock, SystemClock, seededRandom } from "@quorate/base";
 import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import type { KubernetesObject } from "@quorate/object";
@@ -48,6 +48,8 @@ export interface AdmissionFixture {
 
 export interface FixtureOptions extends AdmissionSettings {
   readonly authorizer?: Authorizer;
+  /** Of the plugins. */
+  readonly clock?: Clock;
   /** Changes the store before the caches watch it. */
   readonly prepareKv?: (kv: LocalKv) => void;
   readonly podSecurity?: PodSecurityConfiguration;

@@ -58,6 +58,7 @@ export function admissionRequest(
     options: options && { ...options, kind: OPTIONS_KINDS[operation], apiVersion: "meta.k8s.io/v1" },
     object,
     oldObject,
+    origin: request,
     timeLeftMs: () => request.timeLeftMs,
     warn: (text) => exchange.warn(text),
     annotate: (key, value, level) => exchange.audit?.annotate(key, value, level),

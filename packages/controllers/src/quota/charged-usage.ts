@@ -9,8 +9,7 @@
  *   3 s and 2 charges later, 7 objects    -> 9: the objects and the new charges
  *   3 s later, 8 objects                  -> 8
  */
-import { addAll, type Resources } from "@quorate/kinds";
-import { Quantity } from "@quorate/object";
+import { addAll, excessOver, type Resources } from "@quorate/kinds";
 
 /** How long after its charge a write is taken to be stored or to have failed. */
 export const IN_FLIGHT_MS = 3_000;
@@ -54,14 +53,4 @@ export function chargedUsage(
   if (kept.size === 0) return { used, surplus: undefined };
   if (surplus && !isOld) return { used, surplus: { sinceMs: surplus.sinceMs, used, charged } };
   return { used, surplus: { sinceMs: nowMs, used, charged: new Map() } };
-}
-
-/** By how much each quantity of `resources` is greater than in `other`; the others are left out. */
-export function excessOver(resources: Resources, other: Resources): Resources {
-  const excess: Resources = new Map();
-  for (const [name, quantity] of resources) {
-    const more = quantity.add((other.get(name) ?? Quantity.zero).negate());
-    if (more.sign > 0) excess.set(name, more);
-  }
-  return excess;
 }

@@ -4,7 +4,7 @@
  */
 import { addExtendedResources } from "@quorate/admission";
 import { WorkQueue } from "@quorate/client/work-queue";
-import { addAll, type Resources, resourcesOf } from "@quorate/kinds";
+import { addAll, excessOver, type Resources, resourcesOf } from "@quorate/kinds";
 import {
   hasField,
   jsonEqual,
@@ -17,7 +17,7 @@ import { ObjectInformer, ObjectLookup, type StoredObject, timeSliced } from "@qu
 import type { ResourceTable } from "@quorate/schema";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
-import { chargedUsage, excessOver, IN_FLIGHT_MS, type Surplus } from "./charged-usage.ts";
+import { chargedUsage, IN_FLIGHT_MS, type Surplus } from "./charged-usage.ts";
 import { countedResources, qualifiedName } from "./counted-resources.ts";
 import { resourcesAt, type UsageMeter, usageMeter } from "./usage-meter.ts";
 

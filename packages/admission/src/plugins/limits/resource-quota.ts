@@ -6,9 +6,9 @@
  * A quota is enforced once its controller has filled in its status.
  */
 
-import { BoundedCache, type Clock } from "@quorate/base";
+import type { Clock } from "@quorate/base";
 import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
-import type { Resources } from "@quorate/kinds";
+import { excessOver, type Resources } from "@quorate/kinds";
 import { hasField, jsonEqual, type KubernetesObject, objectIn, objectsIn, Quantity } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
@@ -34,8 +34,14 @@ const GROWING: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 /** Compat: containers must specify these resources if a quota limits them. */
 const REQUIRED = /^(requests\.|limits\.)?(cpu|memory)$/;
-/** Bound: more Services than are created during one retry. */
-const CHARGED_SERVICES_MAX = 1_024;
+/** Safety: how long a retry relies on an earlier attempt's charge, which the controller releases later. */
+const CHARGE_VALID_MS = 1_000;
+
+/** What one request has charged, by quota. */
+interface Charged {
+  readonly atMs: number;
+  readonly usage: Map<string, Resources>;
+}
 
 /** Enforces quotas. */
 export class ResourceQuota implements AdmissionPlugin {
@@ -44,9 +50,9 @@ export class ResourceQuota implements AdmissionPlugin {
   readonly #objects: ObjectLookup;
   readonly #lookups: LiveLookups;
   readonly #limits: readonly LimitedResource[];
-  /** UIDs of new Services: one whose cluster IP allocation conflicts is retried, and is admitted again. */
-  readonly #chargedServices = new BoundedCache<string, true>(CHARGED_SERVICES_MAX);
-
+  /** By origin: a write that conflicts, or loses a generated name or an allocation, is admitted again. */
+  readonly #charged = new WeakMap<object, Charged>();
+  readonly #clock: Clock;
   readonly #gates: FeatureGates;
 
   /** `limits`: resources that may be used only if a quota covers them. */
@@ -57,6 +63,7 @@ export class ResourceQuota implements AdmissionPlugin {
     gates = DEFAULT_FEATURE_GATES,
   ) {
     this.#gates = gates;
+    this.#clock = clock;
     this.#limits = limits;
     this.#charges = new QuotaCharges(stores, clock);
     this.#objects = new ObjectLookup(stores);
@@ -102,12 +109,19 @@ export class ResourceQuota implements AdmissionPlugin {
   }
 
   async #chargeOnce(request: AdmissionRequest, charges: ReadonlyMap<string, Resources>): Promise<void> {
-    const charged = this.#chargedServices;
-    const isNewService = request.operation === "CREATE" && isObjectOf(request, "", "services");
-    const uid = isNewService ? request.object!.metadata.uid : undefined;
-    if (uid && charged.has(uid)) return;
-    await this.#charges.charge(request, charges);
-    if (uid) charged.set(uid, true);
+    const origin = request.origin ?? request;
+    const atMs = this.#clock.now();
+    let charged = this.#charged.get(origin);
+    if (charged === undefined || atMs - charged.atMs > CHARGE_VALID_MS) charged = { atMs, usage: new Map() };
+    const rest = new Map<string, Resources>();
+    for (const [name, wanted] of charges) {
+      const more = excessOver(wanted, charged.usage.get(name) ?? new Map());
+      if (more.size > 0) rest.set(name, more);
+    }
+    if (rest.size === 0) return;
+    await this.#charges.charge(request, rest);
+    for (const name of rest.keys()) charged.usage.set(name, charges.get(name)!);
+    this.#charged.set(origin, charged);
   }
 
   /** What the write adds to the usage of a quota. */

@@ -45,6 +45,16 @@ export function addAll(into: Resources, other: Resources): void {
   for (const [name, quantity] of other) into.set(name, into.get(name)?.add(quantity) ?? quantity);
 }
 
+/** By how much each quantity of `resources` is greater than in `other`; the others are left out. */
+export function excessOver(resources: Resources, other: Resources): Resources {
+  const excess: Resources = new Map();
+  for (const [name, quantity] of resources) {
+    const more = quantity.add((other.get(name) ?? Quantity.zero).negate());
+    if (more.sign > 0) excess.set(name, more);
+  }
+  return excess;
+}
+
 /** Raises `into` to `other`, resource by resource. */
 export function raiseTo(into: Resources, other: Resources): void {
   for (const [name, quantity] of other) {
