@@ -1,3 +1,4 @@
+import type { CallOptions } from "@quorate/mvcc";
 import test from "ava";
 import { b, openSurface, type SurfaceClient, shown } from "./surface.ts";
 
@@ -145,4 +146,21 @@ test("a store that was never compacted accepts a compaction at revision 0", asyn
   t.is((await client.call("KV/Compact", { revision: 0 })).header?.revision, 1);
   await client.call("KV/Compact", { revision: 1 });
   t.regex((await client.refusal("KV/Compact", { revision: 0 })).text, /has been compacted/);
+});
+
+test("a call with a deadline waits for a quorum as one that can fail over", async (t) => {
+  const { client, backend } = await openSurface(t);
+  const seen: unknown[] = [];
+  for (const name of ["barrier", "put", "txn"] as const) {
+    const inner = backend.kv[name].bind(backend.kv) as (...args: unknown[]) => never;
+    backend.kv[name] = (...args: unknown[]) => {
+      seen.push((args.at(-1) as CallOptions).canFailOver);
+      return inner(...args);
+    };
+  }
+  const key = b("a");
+  await client.call("KV/Range", { key }, { timeoutMs: 60_000 });
+  await client.call("KV/Put", { key }, { timeoutMs: 60_000 });
+  await client.call("KV/Txn", { success: [{ request_put: { key } }] }, { timeoutMs: 60_000 });
+  t.deepEqual(seen, [true, true, true]);
 });

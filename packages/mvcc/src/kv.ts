@@ -265,6 +265,11 @@ export type KvErrorCode =
 /** How long a call may take; absent: the provider's request timeout (etcd: 5 s + 2 x election timeout). */
 export interface CallOptions {
   readonly timeoutMs?: number;
+  /**
+   * The caller can retry on another member: the wait for a quorum ends with the provider's request timeout,
+   * also if `timeoutMs` is longer.
+   */
+  readonly canFailOver?: boolean;
   readonly signal?: AbortSignal;
   /** The user that a write is made for under etcd's auth; it is authorized at apply time. */
   readonly caller?: Caller;

@@ -12,8 +12,16 @@ import { onAbort } from "./kv/abort-listener.ts";
 const READS_MAX = 50_000;
 const RETRY_MS = 200;
 
-interface Read {
+interface ReadOptions {
   readonly deadline: number;
+  /** Replaces `deadline` once the leader has confirmed the read, which then only waits for the apply. */
+  readonly applyDeadline?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Read {
+  deadline: number;
+  readonly applyDeadline: number;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
   over: boolean;
@@ -62,15 +70,15 @@ export class ReadBarrier {
   }
 
   /** Resolves when this member has applied every write acknowledged before the call. */
-  add(options: { readonly deadline: number; readonly signal?: AbortSignal | undefined }): Promise<void> {
+  add(options: ReadOptions): Promise<void> {
     if (this.#closed) return Promise.reject(this.#closed);
     if (this.#count >= READS_MAX) {
       return Promise.reject(kvError("TOO_MANY_REQUESTS"));
     }
-    const { signal } = options;
+    const { deadline, applyDeadline = deadline, signal } = options;
     if (signal?.aborted) return Promise.reject(signal.reason as Error);
     return new Promise((resolve, reject) => {
-      const read: Read = { deadline: options.deadline, resolve, reject, over: false, release: undefined };
+      const read: Read = { deadline, applyDeadline, resolve, reject, over: false, release: undefined };
       this.#count++;
       read.release = onAbort(signal, (reason) => this.#fail(read, reason));
       this.#waiting.push(read);
@@ -90,6 +98,7 @@ export class ReadBarrier {
   confirmed(state: ReadState): void {
     const triesSince = Number(BigInt.asUintN(64, this.#context - state.context));
     if (triesSince >= this.#tries.length || this.#asked.length === 0) return;
+    for (const read of this.#asked) read.deadline = read.applyDeadline;
     this.#confirmed.push({ index: state.index, reads: this.#asked });
     this.#asked = [];
     // Safety: leases count from the start of the try that was confirmed, not from a later one.

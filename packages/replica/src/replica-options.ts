@@ -95,6 +95,8 @@ export interface ReplicaOptions {
 /** A request's timeout and abort signal. */
 export interface RequestOptions {
   readonly timeoutMs?: number;
+  /** As in Kv's `CallOptions`. */
+  readonly canFailOver?: boolean;
   readonly signal?: AbortSignal;
 }
 

@@ -150,7 +150,11 @@ export class Replica {
 
   /** Resolves when this member has applied every write that any member acknowledged before the call. */
   barrier(options: RequestOptions = {}): Promise<void> {
-    const read = this.#parts.reads.add({ deadline: this.deadline(options), signal: options.signal });
+    const read = this.#parts.reads.add({
+      deadline: this.deadline(options),
+      applyDeadline: this.deadline({ timeoutMs: options.timeoutMs }),
+      signal: options.signal,
+    });
     this.wake();
     return read;
   }
@@ -190,8 +194,8 @@ export class Replica {
   }
 
   /** A request's deadline, by the replica's clock. */
-  deadline(options: RequestOptions): number {
-    return this.#clock.now() + (options.timeoutMs ?? this.requestTimeoutMs);
+  deadline({ timeoutMs = this.requestTimeoutMs, canFailOver }: RequestOptions): number {
+    return this.#clock.now() + (canFailOver ? Math.min(timeoutMs, this.requestTimeoutMs) : timeoutMs);
   }
 
   /** This member's local status. */

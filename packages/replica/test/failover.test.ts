@@ -1,4 +1,4 @@
-import { hasCode } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 import test from "ava";
 import { TestCluster, type TestMember } from "./cluster-fixture.ts";
 
@@ -150,4 +150,21 @@ test("a member that was asked to move the leadership elsewhere does so, wherever
   await t.throwsAsync(a!.replica.callLeader({ op: "move-leader", member: 99n }), {
     code: "BAD_LEADER_TRANSFEREE",
   });
+});
+
+test("without a quorum, a caller that can fail over is rejected long before its own deadline", async (t) => {
+  const cluster = await TestCluster.start(3, { requestTimeoutMs: 300 });
+  t.teardown(() => cluster.stop());
+  const { id, kv } = await cluster.leader();
+  for (const other of cluster.running) if (other.id !== id) await cluster.kill(other.id);
+  const timeoutMs = 3_600_000;
+  const patient = kv.barrier({ timeoutMs });
+  const options = { timeoutMs, canFailOver: true };
+  const key = bytes("a");
+  const calls = [kv.range({ key }, options), kv.put({ key, value: key }, options), kv.leases(options)];
+  for (const error of await Promise.all(calls.map((call) => t.throwsAsync(call, { instanceOf: CodedError })))) {
+    t.regex(error.code, /^(NO_LEADER|TIMEOUT)$/);
+  }
+  await cluster.open(id === 1n ? 2n : 1n);
+  await t.notThrowsAsync(patient);
 });

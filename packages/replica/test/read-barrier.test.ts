@@ -83,3 +83,14 @@ test("a read over its time fails with NO_LEADER, an aborted one with the reason,
   await t.throwsAsync(closed, { message: "closed" });
   await t.throwsAsync(reads.add(open), { message: "closed" });
 });
+
+test("a confirmed read waits for the apply until its later deadline", async (t) => {
+  const { reads } = barrier();
+  const [applied, late] = [30, 20].map((applyDeadline) => reads.add({ deadline: 10, applyDeadline }));
+  reads.flush(0);
+  reads.confirmed({ context: 101n, index: 5 });
+  const unconfirmed = reads.add({ deadline: 10, applyDeadline: 30 });
+  reads.tick(20);
+  reads.applied(5);
+  await Promise.all([applied, ...[late!, unconfirmed].map((read) => t.throwsAsync(read))]);
+});

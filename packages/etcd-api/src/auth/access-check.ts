@@ -149,7 +149,7 @@ export class AccessCheck {
   optionsOf(call: RpcCall): CallOptions {
     const caller = this.callerOf(call);
     const { timeoutMs } = call;
-    if (timeoutMs !== undefined) return { timeoutMs, caller };
+    if (timeoutMs !== undefined) return { timeoutMs, canFailOver: true, caller };
     return caller === ANONYMOUS ? AS_ANONYMOUS : { caller };
   }
 
@@ -167,7 +167,11 @@ function tokenOf(call: RpcCall): string | undefined {
   return call.header("token") ?? call.header("authorization");
 }
 
-/** The time left until the call's deadline. */
+/**
+ * The time left until the call's deadline. Compat: etcd's clients try another member only after an error, so
+ * a member without a quorum must not keep the call until that deadline.
+ */
 export function timeoutOf(call: RpcCall): CallOptions {
-  return call.timeoutMs === undefined ? NO_OPTIONS : { timeoutMs: call.timeoutMs };
+  const { timeoutMs } = call;
+  return timeoutMs === undefined ? NO_OPTIONS : { timeoutMs, canFailOver: true };
 }

@@ -121,8 +121,8 @@ export class KvService {
   }
 
   #optionsOf(call: RpcCall, { takeKvs }: WriteEncoding): CallOptions {
-    const { timeoutMs, caller } = this.#access.optionsOf(call);
-    return { timeoutMs, caller, takeKvs };
+    const { timeoutMs, canFailOver, caller } = this.#access.optionsOf(call);
+    return { timeoutMs, canFailOver, caller, takeKvs };
   }
 
   async #compact(message: pb.CompactionRequest, call: RpcCall) {
