@@ -98,3 +98,33 @@ test("a streamed range of a revision that is gone or to come is rejected", async
     t.deepEqual(refusal, { code: 11, text: `etcdserver: mvcc: ${text}` });
   }
 });
+
+test("a shutdown ends watches, and lets a streamed range and a snapshot finish", async (t) => {
+  const backend = await localBackend();
+  const { client, api } = await openSurface(t, { backend });
+  await fill(client, 3, 300_000);
+  const watch = client.open("Watch/Watch");
+  watch.send({ create_request: { key: b("k") } });
+  await watch.next();
+  const [reading, saving, closing] = [1, 2, 3].map(() => Promise.withResolvers<void>());
+  const { snapshot } = backend;
+  backend.kv.barrier = () => {
+    reading!.resolve();
+    return closing!.promise.then(() => 0);
+  };
+  backend.snapshot = () => {
+    saving!.resolve();
+    return closing!.promise.then(() => snapshot());
+  };
+  const pieces = piecesOf(client, { key: b("k"), range_end: b("l") });
+  const saved = client.open("Maintenance/Snapshot");
+  saved.send({});
+  saved.end();
+  await Promise.all([reading!.promise, saving!.promise]);
+  const closed = api.close(60_000);
+  closing!.resolve();
+  t.is(whole(await pieces).kvs.length, 3);
+  while ((await saved.next()).remaining_bytes > 0);
+  t.like(await watch.next().catch((refusal: Refusal) => refusal), { code: 14 });
+  await closed;
+});

@@ -162,7 +162,9 @@ test("without a quorum, a caller that can fail over is rejected long before its 
   const options = { timeoutMs, canFailOver: true };
   const key = bytes("a");
   const calls = [kv.range({ key }, options), kv.put({ key, value: key }, options), kv.leases(options)];
-  for (const error of await Promise.all(calls.map((call) => t.throwsAsync(call, { instanceOf: CodedError })))) {
+  for (const error of await Promise.all(
+    calls.map((call) => t.throwsAsync(call, { instanceOf: CodedError })),
+  )) {
     t.regex(error.code, /^(NO_LEADER|TIMEOUT)$/);
   }
   await cluster.open(id === 1n ? 2n : 1n);

@@ -42,7 +42,7 @@ function wrapUnary(access: AccessCheck, handler: UnaryHandler): UnaryHandler {
 
 function wrapStream(access: AccessCheck, handler: StreamHandler): StreamHandler {
   return {
-    kind: "stream",
+    ...handler,
     handle: async (stream, call) => {
       if (access.hasCredentials(call)) await access.verifyToken(call);
       await handler.handle(stream, call);

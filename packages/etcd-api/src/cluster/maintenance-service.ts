@@ -13,7 +13,13 @@ import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
-import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
+import {
+  finiteStreaming,
+  type MessageStream,
+  type RpcCall,
+  type ServiceHandlers,
+  unary,
+} from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
 import {
   clusterVersion,
@@ -51,8 +57,9 @@ export class MaintenanceService {
       Defragment: unary((_message: pb.DefragmentRequest, call) => this.#defragment(call)),
       Hash: unary((_message: pb.HashRequest, call) => this.#hash(call)),
       HashKV: unary((message: pb.HashKVRequest, call) => this.#hashKv(message, call)),
-      Snapshot: streaming((stream: MessageStream<pb.SnapshotRequest, Partially<pb.SnapshotResponse>>, call) =>
-        this.#snapshot(stream, call),
+      Snapshot: finiteStreaming(
+        (stream: MessageStream<pb.SnapshotRequest, Partially<pb.SnapshotResponse>>, call) =>
+          this.#snapshot(stream, call),
       ),
       MoveLeader: unary((message: pb.MoveLeaderRequest, call) => this.#moveLeader(message, call)),
       Downgrade: unary((message: pb.DowngradeRequest, call) => this.#downgrade(message, call)),

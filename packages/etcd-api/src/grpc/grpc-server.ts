@@ -77,6 +77,7 @@ export class GrpcServer {
   readonly #metrics: EtcdMetrics;
   readonly #options: GrpcServerOptions;
   readonly #connections = new Set<H2Connection>();
+  /** Ends each stream that would not end by itself. */
   readonly #streams = new Set<(error: RpcError) => void>();
   readonly #idle: (() => void)[] = [];
   readonly #endedBytes = { receivedBytes: 0, sentBytes: 0 };
@@ -125,7 +126,7 @@ export class GrpcServer {
     if (this.#isClosing) connection.goAway();
   }
 
-  /** Ends long-running calls, gives the others `graceMs` to finish, then closes every connection. */
+  /** Ends endless streams, gives other calls `graceMs` to finish, then closes every connection. */
   async close(graceMs: number): Promise<void> {
     this.#isClosing = true;
     for (const connection of this.#connections) connection.goAway();
@@ -288,7 +289,7 @@ export class GrpcServer {
     const timer =
       timeoutMs === undefined ? undefined : setTimeout(expire, Math.min(timeoutMs, TIMER_MS_MAX)).unref();
     const unguard = this.#interceptor.guard(call, finish);
-    this.#streams.add(finish);
+    if (!handler.isFinite) this.#streams.add(finish);
     stream.listener = {
       data: (chunk, isLast) => {
         try {

@@ -9,11 +9,11 @@ import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
 import { inTurns } from "../rpc/in-turns.ts";
 import {
+  finiteStreaming,
   type MessageStream,
   onlyRequest,
   type RpcCall,
   type ServiceHandlers,
-  streaming,
   unary,
   untilCancelled,
 } from "../rpc/rpc-call.ts";
@@ -41,7 +41,7 @@ export class KvService {
   handlers(): ServiceHandlers {
     return {
       Range: unary((message: pb.RangeRequest, call) => this.#range(message, call)),
-      RangeStream: streaming((stream: MessageStream<pb.RangeRequest, pb.RangeStreamResponse>, call) =>
+      RangeStream: finiteStreaming((stream: MessageStream<pb.RangeRequest, pb.RangeStreamResponse>, call) =>
         this.#rangeStream(stream, call),
       ),
       Put: unary((message: pb.PutRequest, call) => this.#put(message, call)),

@@ -60,6 +60,8 @@ export interface UnaryHandler {
 /** Messages both ways; the call is over when the promise settles. */
 export interface StreamHandler {
   readonly kind: "stream";
+  /** It ends by itself, so a shutdown waits for it as for a unary call. */
+  readonly isFinite?: boolean;
   handle(stream: MessageStream<unknown, unknown>, call: RpcCall): Promise<void>;
 }
 
@@ -78,6 +80,13 @@ export function streaming<Request, Response>(
   handle: (stream: MessageStream<Request, Response>, call: RpcCall) => Promise<void>,
 ): StreamHandler {
   return { kind: "stream", handle: handle as unknown as StreamHandler["handle"] };
+}
+
+/** Wraps a streaming handler that ends by itself. */
+export function finiteStreaming<Request, Response>(
+  handle: (stream: MessageStream<Request, Response>, call: RpcCall) => Promise<void>,
+): StreamHandler {
+  return { ...streaming(handle), isFinite: true };
 }
 
 /** The only message of a call whose requests do not stream. */

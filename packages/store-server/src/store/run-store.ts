@@ -26,8 +26,10 @@ import { refuse, type StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
 import { readStoreSettings, type StoreSettings } from "./store-settings.ts";
 
-/** The shutdown grace period for in-flight requests. */
-const GRACE_MS = 1_000;
+/** The shutdown grace period for in-flight requests: etcd's default request timeout. */
+const GRACE_MS = 7_000;
+/** Bound: the cleanup after a fatal error. */
+const CLEANUP_MS = 1_000;
 /** Bound: a store that can't stop cleanly within this time is terminated. */
 const STOP_MS = 20_000;
 const FAILED = 1;
@@ -252,6 +254,6 @@ async function endFailed({ open, api }: RunningStore, error: Error, log: StoreLo
     log.warn("server error", { error: "the member has been permanently removed from the cluster" });
   else log.fatal("the member stopped on a fatal error", { error: failureLine(error), code });
   if (isRemoved) log.warn("data-dir used by this member must be removed");
-  await Promise.race([api.close(0).then(() => open.stop()), delay(GRACE_MS)]);
+  await Promise.race([api.close(0).then(() => open.stop()), delay(CLEANUP_MS)]);
   process.exit(isRemoved ? 0 : FAILED);
 }
