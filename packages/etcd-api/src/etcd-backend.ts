@@ -4,7 +4,7 @@
  */
 
 import type { Family } from "@quorate/metrics";
-import type { CallOptions, Command, CommandResponse, Kv, Membership, Store } from "@quorate/mvcc";
+import type { CallOptions, Command, CommandResponse, Kv, Membership, Store, TxnRequest } from "@quorate/mvcc";
 
 /** A streamed backup: its length and its bytes. */
 export interface SnapshotFile {
@@ -16,6 +16,8 @@ export interface SnapshotFile {
 export interface EtcdBackend {
   readonly kv: Kv;
   readonly membership: Membership;
+  /** Throws what `kv.txn` does for an invalid request. */
+  checkTxn(request: TxnRequest): void;
   /** This member's state machine: another one after a snapshot was installed. */
   store(): Store;
   /** Proposes a command; resolves when it is applied here, rejects with Kv's errors. */

@@ -164,3 +164,20 @@ test("a call with a deadline waits for a quorum as one that can fail over", asyn
   await client.call("KV/Txn", { success: [{ request_put: { key } }] }, { timeoutMs: 60_000 });
   t.deepEqual(seen, [true, true, true]);
 });
+
+test("a txn of ranges is read outside the log, and without a barrier if they are serializable", async (t) => {
+  const { client, backend } = await openSurface(t);
+  await client.call("KV/Put", { key: b("a"), value: b("1") });
+  const { appliedIndex } = backend.store();
+  let barriers = 0;
+  backend.kv.barrier = async () => ++barriers;
+  const compare = [{ key: b("a"), target: 3, value: b("1") }];
+  const range = (serializable: boolean) => ({ request_range: { key: b("a"), serializable } });
+  const read = await client.call("KV/Txn", { compare, success: [range(true)] });
+  t.deepEqual(read.responses[0]?.response_range?.kvs.map(shown), ["a=1"]);
+  t.is(barriers, 0);
+  await client.call("KV/Txn", { compare, success: [range(true)], failure: [range(false)] });
+  await client.call("KV/Txn", { compare });
+  t.is(barriers, 2);
+  t.is(backend.store().appliedIndex, appliedIndex);
+});

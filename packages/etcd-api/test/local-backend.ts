@@ -1,7 +1,7 @@
 /** The surface on one member that keeps its state in memory. */
 import { Readable } from "node:stream";
 import { SystemClock } from "@quorate/base";
-import { LocalKv, LocalMembership, MemoryOrderedStore, type OrderedStore } from "@quorate/mvcc";
+import { checkTxn, LocalKv, LocalMembership, MemoryOrderedStore, type OrderedStore } from "@quorate/mvcc";
 import type { EtcdBackend } from "../src/index.ts";
 
 /** A member alone; others join it by name only. */
@@ -11,6 +11,7 @@ export async function localBackend(): Promise<EtcdBackend & { readonly kv: Local
   return {
     kv,
     disk,
+    checkTxn,
     membership: new LocalMembership((await kv.status()).members[0]!),
     store: () => kv.store,
     propose: (command) => kv.propose(command),

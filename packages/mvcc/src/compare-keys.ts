@@ -1,8 +1,8 @@
-/** The compares of a transaction, against the newest state. */
+/** The compares of a transaction: against the newest state, or a key that was read. */
 import { compareBytes, type Steps } from "@quorate/base";
 import type { TextRange } from "./byte-text.ts";
 import type { KeyHistory } from "./key-history.ts";
-import type { Compare } from "./kv.ts";
+import type { Compare, KeyValue } from "./kv.ts";
 import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
 import type { StoreState } from "./store-state.ts";
 
@@ -37,6 +37,17 @@ export function compareKey(
     budget.spend(RECORD_COST + bytesCost(value.length));
     order = compareBytes(value, compare.value);
   }
+  return matches(compare, order);
+}
+
+/** As `compareKey`, for a key as of any revision. */
+export function compareKeyValue(compare: Compare, kv: KeyValue | undefined): boolean {
+  if (compare.target === "value")
+    return kv !== undefined && matches(compare, compareBytes(kv.value, compare.value));
+  return matches(compare, orderOf(compare, kv && { ...kv, newestMain: kv.modRevision }));
+}
+
+function matches(compare: Compare, order: number): boolean {
   switch (compare.result) {
     case "equal":
       return order === 0;
@@ -49,7 +60,10 @@ export function compareKey(
   }
 }
 
-function orderOf(compare: Exclude<Compare, { target: "value" }>, history: KeyHistory | undefined): number {
+function orderOf(
+  compare: Exclude<Compare, { target: "value" }>,
+  history: Pick<KeyHistory, "version" | "createRevision" | "newestMain" | "lease"> | undefined,
+): number {
   switch (compare.target) {
     case "version":
       return (history?.version ?? 0) - compare.version;

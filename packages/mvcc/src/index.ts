@@ -64,6 +64,7 @@ export {
   type StoreRange,
   type StoreWrite,
 } from "./ordered-store.ts";
+export type { ReadOnlyTxn } from "./read-only-txn.ts";
 export { revisionKey, writeUint64 } from "./record.ts";
 export { sortedKeyBytes } from "./sorted-lease-keys.ts";
 export { stateDamage } from "./state-damage.ts";

@@ -1,9 +1,10 @@
 /** Reads of one store that may take many steps, while it keeps applying. */
 
 import { finishSteps, type Steps } from "@quorate/base";
-import type { RangeRequest, RangeResponse } from "./kv.ts";
+import type { KvTaker, RangeRequest, RangeResponse, TxnResponse } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
 import { checkRangeRevision, RangeReader } from "./range-reader.ts";
+import { type ReadOnlyTxn, readTxn } from "./read-only-txn.ts";
 import type { SpanTaker } from "./record-cache.ts";
 import type { StoreState } from "./store-state.ts";
 
@@ -19,6 +20,11 @@ export class StoreReads {
   /** As `Store.range`, in steps. */
   *range(request: RangeRequest, take?: SpanTaker<boolean>): Steps<RangeResponse> {
     return yield* this.keepReadable(this.#readerOf(request, take).read());
+  }
+
+  /** A transaction that only reads, in steps. */
+  txn(txn: ReadOnlyTxn, takeKvs?: KvTaker): Steps<TxnResponse> {
+    return this.keepReadable(readTxn(this.#store, txn, takeKvs));
   }
 
   /** For `Store.range`. */

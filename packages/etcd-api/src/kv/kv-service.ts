@@ -1,7 +1,7 @@
 /** etcd's KV service over the Kv port. */
 
 import type { Steps } from "@quorate/base";
-import type { CallOptions, Kv, RangeRequest } from "@quorate/mvcc";
+import type { CallOptions, Kv, RangeRequest, ReadOnlyTxn } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
@@ -22,6 +22,7 @@ import { encodeKvResponse } from "./kv-encoding.ts";
 import { deleteRangeRequest, headerMessage, putRequest, rangeRequest, txnRequest } from "./kv-messages.ts";
 import { encodeRange, encodeRangeInSteps } from "./range-encoding.ts";
 import { RangeStream } from "./range-stream.ts";
+import { findReadOnlyTxn, isSerializable } from "./read-only-txn.ts";
 import { WriteEncoding } from "./write-encoding.ts";
 
 /** The handlers of etcdserverpb.KV. */
@@ -116,8 +117,23 @@ export class KvService {
 
   async #txn(message: pb.TxnRequest, call: RpcCall) {
     const encoding = new WriteEncoding(call);
-    const response = await this.#kv.txn(txnRequest(message), this.#optionsOf(call, encoding));
-    return encoding.encode({ op: "txn", response });
+    const request = txnRequest(message);
+    const readOnly = findReadOnlyTxn(request);
+    if (!readOnly) {
+      const response = await this.#kv.txn(request, this.#optionsOf(call, encoding));
+      return encoding.encode({ op: "txn", response });
+    }
+    this.#backend.checkTxn(request);
+    if (!isSerializable(readOnly)) await this.#kv.barrier(timeoutOf(call));
+    return encoding.encode({ op: "txn", response: await inTurns(this.#readTxn(readOnly, call, encoding)) });
+  }
+
+  /** Safety: the permission is that of the revision that is read. */
+  *#readTxn(txn: ReadOnlyTxn, call: RpcCall, { takeKvs }: WriteEncoding) {
+    for (const { key, rangeEnd } of [...txn.compare, ...txn.success, ...txn.failure]) {
+      this.#access.checkRead(call, key, rangeEnd);
+    }
+    return yield* untilCancelled(this.#backend.store().reads.txn(txn, takeKvs), call);
   }
 
   #optionsOf(call: RpcCall, { takeKvs }: WriteEncoding): CallOptions {

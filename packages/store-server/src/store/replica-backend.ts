@@ -3,7 +3,7 @@
 import { etcdSnapshot } from "@quorate/backup/etcd-snapshot";
 import { ETCD_DEFAULTS } from "@quorate/base";
 import type { EtcdBackend } from "@quorate/etcd-api";
-import type { RequestLimits } from "@quorate/mvcc";
+import { checkTxn, type RequestLimits } from "@quorate/mvcc";
 import { ClusterMembership, type Replica, ReplicaKv } from "@quorate/replica";
 import { logMetrics } from "../metrics/store-metrics.ts";
 
@@ -18,6 +18,7 @@ export function replicaBackend(replica: Replica, limits: BackendLimits): EtcdBac
   const kv = new ReplicaKv(replica, limits);
   return {
     kv,
+    checkTxn: (request) => checkTxn(request, limits),
     membership: new ClusterMembership(replica, limits),
     store: () => replica.store,
     propose: (command, options) => replica.propose(command, options),

@@ -3,9 +3,11 @@
  * them. A call enters the process as one from a socket does: not before the member is ready for clients, and
  * not while it is paused.
  */
+
 import type { Clock } from "@quorate/base";
 import type { EtcdBackend } from "@quorate/etcd-api";
 import { etcdServices } from "@quorate/etcd-api/services";
+import { checkTxn } from "@quorate/mvcc";
 import { ClusterMembership, type Replica, ReplicaKv } from "@quorate/replica";
 import type { Life } from "./life.ts";
 
@@ -29,6 +31,7 @@ function backendOf(replica: Replica): EtcdBackend {
   const notSimulated = () => Promise.reject(new Error("backups and the size of files are not simulated"));
   return {
     kv: new ReplicaKv(replica),
+    checkTxn,
     membership: new ClusterMembership(replica, {}),
     store: () => replica.store,
     propose: (command, options) => replica.propose(command, options),
