@@ -3,7 +3,7 @@
  * endpoints.
  */
 
-import type { Server as HttpServer } from "node:http";
+import type { Server as HttpServer, IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { ETCD_DEFAULTS } from "@quorate/base";
 import { discardRestOfBody, isEnding, nodeHttp, noteHttp1Request, rejectClient } from "@quorate/http2";
@@ -16,6 +16,7 @@ import { GrpcServer, type SlowCalls } from "./grpc/grpc-server.ts";
 import { type HttpAccess, handleAccessControl } from "./http/http-access.ts";
 import type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.ts";
 import { JsonGateway } from "./http/json-gateway.ts";
+import { PendingResponses } from "./http/pending-responses.ts";
 import { EtcdMetrics, type FeatureGate } from "./monitoring/etcd-metrics.ts";
 import { HealthEndpoints } from "./monitoring/health-endpoints.ts";
 import type { CallInterceptor } from "./rpc/call-interceptor.ts";
@@ -114,14 +115,19 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   // HTTP/2 where no gRPC is served.
   const http2 = new GrpcServer([], interceptor, metrics, { ...serverOptions, http: withGateway });
   const plainHttp2 = new GrpcServer([], interceptor, metrics, { ...serverOptions, http: withoutGateway });
-  const http = httpServer(withGateway);
-  const plain = httpServer(withoutGateway);
+  const pending = new PendingResponses();
+  const http = httpServer(withGateway, (request, response) => {
+    const handler = gateway?.find(pathOf(request))?.handler;
+    if (handler?.kind !== "stream" || handler.isFinite) pending.add(response);
+  });
+  const plain = httpServer(withoutGateway, (_request, response) => pending.add(response));
   const listeners: ClientListener[] = [];
   const close = async (graceMs = GRACE_MS) => {
     for (const listener of listeners) listener.stop();
     http.closeIdleConnections();
     plain.closeIdleConnections();
-    await Promise.all([grpc, http2, plainHttp2].map((server) => server.close(graceMs)));
+    const closing = [grpc, http2, plainHttp2].map((server) => server.close(graceMs));
+    await Promise.all([...closing, pending.drain(graceMs)]);
     interceptor.close();
     for (const listener of listeners) listener.destroy();
   };
@@ -182,8 +188,7 @@ function httpHandler(
 ): HttpHandler {
   const serve = async (request: HttpRequest, response: HttpResponse) => {
     if (handleAccessControl(access, request, response)) return;
-    const path = (request.url ?? "/").split("?")[0]!;
-    const method = gateway?.find(path);
+    const method = gateway?.find(pathOf(request));
     if (gateway && method) await gateway.serve(method, request, response);
     else if (!(await endpoints.serve(request, response))) {
       response.writeHead(404, { "content-type": "text/plain; charset=utf-8" });
@@ -195,11 +200,19 @@ function httpHandler(
   };
 }
 
-function httpServer(handler: HttpHandler): HttpServer {
+function pathOf(request: HttpRequest): string {
+  return (request.url ?? "/").split("?")[0]!;
+}
+
+function httpServer(
+  handler: HttpHandler,
+  begun: (request: IncomingMessage, response: ServerResponse) => void,
+): HttpServer {
   const server = nodeHttp.createServer({ requestTimeout: 0 }, (request, response) => {
     if (isEnding(request.socket)) return;
     noteHttp1Request(request.socket);
     if (!request.complete && request.method === "POST") discardRestOfBody(request, response);
+    begun(request, response);
     handler(request, response);
   });
   server.on("clientError", (error: Error & { code?: string }, socket: Socket) => {

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { request } from "node:http";
+import { setImmediate } from "node:timers/promises";
 import test from "ava";
 import { localBackend } from "./local-backend.ts";
 import { openSurface } from "./surface.ts";
@@ -111,4 +112,19 @@ test("a stream that fails before its first message has its error where later one
   const response = await fetch(`${url}/v3/lease/keepalive`, { method: "POST", body: '{"ID":1}', headers });
   t.is(response.status, 503);
   t.deepEqual(await response.json(), { error: { code: 14, message: "etcdserver: no leader" } });
+});
+
+test("a shutdown waits for a request over HTTP/1.1, and not for a watch", async (t) => {
+  const { url, api, backend } = await openSurface(t);
+  const body = JSON.stringify({ create_request: { key: base64("a") } });
+  const watch = await fetch(`${url}/v3/watch`, { method: "POST", body });
+  const watchEnded = t.throwsAsync(watch.text());
+  let closed: Promise<void> | undefined;
+  backend.kv.barrier = async () => {
+    closed = api.close(3_600_000);
+    await setImmediate();
+    return 0;
+  };
+  t.is((await post(url, "/v3/kv/range", { key: base64("a") })).status, 200);
+  await Promise.all([closed, watchEnded]);
 });
