@@ -1,4 +1,4 @@
-import type { CallOptions } from "@quorate/mvcc";
+import { type CallOptions, kvError } from "@quorate/mvcc";
 import test from "ava";
 import { b, openSurface, type SurfaceClient, shown } from "./surface.ts";
 
@@ -180,4 +180,18 @@ test("a txn of ranges is read outside the log, and without a barrier if they are
   await client.call("KV/Txn", { compare });
   t.is(barriers, 2);
   t.is(backend.store().appliedIndex, appliedIndex);
+});
+
+test("only a write that no leader got fails with a code that etcd's client retries", async (t) => {
+  const { client, backend } = await openSurface(t);
+  const key = b("a");
+  const noLeader = () => Promise.reject(kvError("NO_LEADER"));
+  Object.assign(backend.kv, { put: noLeader, barrier: noLeader });
+  t.deepEqual(await client.refusal("KV/Put", { key }), { code: 4, text: "etcdserver: no leader" });
+  t.like(await client.refusal("KV/Compact", { revision: 1 }), { code: 4 });
+  t.like(await client.refusal("KV/Range", { key }), { code: 14 });
+  for (const code of ["TIMEOUT", "LEADER_CHANGED", "STOPPED"] as const) {
+    backend.kv.put = () => Promise.reject(kvError(code));
+    t.like(await client.refusal("KV/Put", { key }), { code: 14 });
+  }
 });

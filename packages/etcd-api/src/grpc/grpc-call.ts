@@ -1,6 +1,6 @@
 /** Parses the headers of a gRPC request. */
 
-import { lookupTable } from "@quorate/base";
+import { hasCode, lookupTable } from "@quorate/base";
 import type { HeaderField } from "@quorate/http2";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
@@ -15,6 +15,9 @@ const TIMEOUT_UNITS: Readonly<Record<string, number>> = lookupTable({
   u: 1e-3,
   n: 1e-6,
 });
+
+/** The methods that etcd's client does not retry after `Unavailable`, since they may have taken effect. */
+const WRITES = /^etcdserverpb\.(KV\/(Put|DeleteRange|Txn|Compact)$|Auth\/)/;
 
 /** One call. */
 export class GrpcCall implements RpcCall {
@@ -80,9 +83,14 @@ export class GrpcCall implements RpcCall {
   /** The error for the client; after the deadline it is the one that the client reports itself. */
   failureOf(error: unknown): RpcError {
     const failure = rpcErrorOf(error);
-    if (this.#deadline === undefined || failure.code !== GRPC.UNAVAILABLE) return failure;
-    if (performance.now() < this.#deadline - 1) return failure;
-    return new RpcError(GRPC.DEADLINE_EXCEEDED, "context deadline exceeded");
+    if (failure.code !== GRPC.UNAVAILABLE) return failure;
+    if (this.#deadline !== undefined && performance.now() >= this.#deadline - 1) {
+      return new RpcError(GRPC.DEADLINE_EXCEEDED, "context deadline exceeded");
+    }
+    // Compat: by this code etcd has its client send a write to another member. Safety: only for a write that
+    // no leader has got, since it would be applied twice otherwise.
+    const isUnsent = hasCode(error, "NO_LEADER") && WRITES.test(this.method);
+    return isUnsent ? new RpcError(GRPC.DEADLINE_EXCEEDED, failure.details) : failure;
   }
 }
 
