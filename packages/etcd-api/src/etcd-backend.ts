@@ -24,6 +24,8 @@ export interface EtcdBackend {
   propose(command: Command, options?: CallOptions): Promise<CommandResponse | undefined>;
   /** Whether this member knows a leader. */
   hasLeader(): boolean;
+  /** How long it has known none; absent: for too long to wait for an election. */
+  leaderlessMs?(): number;
   /** Whether this member leads. */
   isLeader(): boolean;
   isLearner(): boolean;

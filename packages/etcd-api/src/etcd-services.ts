@@ -44,10 +44,7 @@ export function etcdServices(options: EtcdServicesOptions) {
     options.wallMs,
   );
   const access = new AccessCheck(backend, tokens, options.certificateNamesAreUsers === true);
-  const interceptor = new CallInterceptor(
-    backend,
-    3 * (options.electionTimeoutMs ?? ETCD_DEFAULTS.electionMs),
-  );
+  const interceptor = new CallInterceptor(backend, options.electionTimeoutMs ?? ETCD_DEFAULTS.electionMs);
   const times = new ServiceTimes();
   const watches = new WatchService(backend, access, {
     fragmentBytes: options.fragmentBytes,

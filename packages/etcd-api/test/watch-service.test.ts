@@ -1,6 +1,7 @@
 import { kvError } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import type * as pb from "../src/generated/etcd-types.ts";
+import { localBackend } from "./local-backend.ts";
 import { b, openSurface, type Surface, shown } from "./surface.ts";
 
 const ALL = { key: Buffer.from([0]), range_end: Buffer.from([0]) };
@@ -217,4 +218,21 @@ test("there is no progress for a stream with a watch that starts at a future rev
   t.deepEqual(events(await watch.next()), ["put a=2"]);
   watch.send({ progress_request: {} });
   t.like(await watch.next(), { watch_id: -1, header: { revision: 3 } });
+});
+
+test("a watch that requires a leader is accepted during an election, and rejected after it", async (t) => {
+  let leaderlessMs = 59_999;
+  const backend = { ...(await localBackend()), hasLeader: () => false, leaderlessMs: () => leaderlessMs };
+  const { clientWith } = await openSurface(t, { backend, electionTimeoutMs: 60_000 });
+  const client = clientWith({ hasleader: "true" });
+  const create = () => {
+    const watch = client.open("Watch/Watch");
+    watch.send({ create_request: { key: b("a") } });
+    return watch.next().catch((refusal: unknown) => refusal);
+  };
+  const noLeader = { code: 14, text: "etcdserver: no leader" };
+  t.like(await create(), { created: true });
+  t.deepEqual(await client.refusal("KV/Put", { key: b("a") }), noLeader);
+  leaderlessMs = 60_000;
+  t.deepEqual(await create(), noLeader);
 });

@@ -110,6 +110,11 @@ export class Replica {
     return this.#parts.knownLeader.leader;
   }
 
+  /** How long no leader has been known. */
+  get leaderlessMs(): number {
+    return this.#parts.knownLeader.leaderlessMs;
+  }
+
   /**
    * Phase timings of a command that was just applied, and was proposed at `begunAt` by the replica's clock.
    */

@@ -170,3 +170,17 @@ test("without a quorum, a caller that can fail over is rejected long before its 
   await cluster.open(id === 1n ? 2n : 1n);
   await t.notThrowsAsync(patient);
 });
+
+test("a member counts the time since it lost its leader", async (t) => {
+  const cluster = await TestCluster.start(2);
+  t.teardown(() => cluster.stop());
+  const leader = await cluster.leader();
+  const { replica } = cluster.running.find(({ id }) => id !== leader.id)!;
+  await cluster.until(() => replica.leader === leader.id, "the leader is known");
+  t.is(replica.leaderlessMs, 0);
+  const { clock } = replica.options;
+  const killedAt = clock.now();
+  await cluster.kill(leader.id);
+  await cluster.until(() => replica.leaderlessMs > 0, "the leader is lost");
+  t.true(replica.leaderlessMs <= clock.now() - killedAt);
+});

@@ -18,31 +18,34 @@ const LEARNER_METHODS = new Set([
 /** What invalid UTF-8 in a header decodes to. */
 const NO_UTF8 = "\ufffd";
 const POLL_MS = 200;
+/** As in etcd, streams that require a leader are cancelled after so many election timeouts without one. */
+const LEADERLESS_ELECTIONS = 3;
 
 /** The interceptor of one etcd API server. */
 export class CallInterceptor {
   readonly #backend: EtcdBackend;
-  readonly #leaderlessMs: number;
+  readonly #electionMs: number;
   readonly #cutters = new Set<(error: RpcError) => void>();
   #poll: NodeJS.Timeout | undefined;
   #leaderlessSince: number | undefined;
 
-  /**
-   * Streams that require a leader are cancelled after `leaderlessMs` without one (etcd: 3 election timeouts).
-   */
-  constructor(backend: EtcdBackend, leaderlessMs: number) {
+  constructor(backend: EtcdBackend, electionMs: number) {
     this.#backend = backend;
-    this.#leaderlessMs = leaderlessMs;
+    this.#electionMs = electionMs;
   }
 
-  /** Throws if the call is rejected. */
+  /** Throws if the call is rejected. A stream has no `request`. */
   check(call: RpcCall, request: unknown): void {
     const version = call.header("client-api-version");
     if (version?.includes(NO_UTF8)) throw rpcError("INVALID_CLIENT_API_VERSION");
     if (this.#backend.isLearner() && !isServedByLearner(call.method, request)) {
       throw rpcError("NOT_SUPPORTED_FOR_LEARNER");
     }
-    if (needsLeader(call) && !this.#backend.hasLeader()) throw rpcError("NO_LEADER");
+    if (!needsLeader(call) || this.#backend.hasLeader()) return;
+    // Compat: the watches of a member that died reconnect at once, when etcd's followers still believe in it
+    // and ours are already electing. kube-apiserver would drop the cache of each watch that is rejected.
+    const isElecting = (this.#backend.leaderlessMs?.() ?? Number.POSITIVE_INFINITY) < this.#electionMs;
+    if (request !== undefined || !isElecting) throw rpcError("NO_LEADER");
   }
 
   /**
@@ -72,7 +75,7 @@ export class CallInterceptor {
     }
     const now = performance.now();
     this.#leaderlessSince ??= now;
-    if (now - this.#leaderlessSince < this.#leaderlessMs) return;
+    if (now - this.#leaderlessSince < LEADERLESS_ELECTIONS * this.#electionMs) return;
     for (const cut of [...this.#cutters]) cut(rpcError("NO_LEADER"));
   }
 }

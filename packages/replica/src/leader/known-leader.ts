@@ -20,6 +20,7 @@ export class KnownLeader {
   readonly #options: KnownLeaderOptions;
   #leader: MemberId = 0n;
   #leading = false;
+  #lostAt = Number.NEGATIVE_INFINITY;
   #leaderChanges = 0;
   /** The last term whose leader was counted: a leader that timed out and came back is no change. */
   #countedTerm = 0;
@@ -33,6 +34,11 @@ export class KnownLeader {
   /** 0n if none is known. */
   get leader(): MemberId {
     return this.#leader;
+  }
+
+  /** How long no leader has been known: 0 while there is one, infinite before the first. */
+  get leaderlessMs(): number {
+    return this.#leader === 0n ? this.#options.now() - this.#lostAt : 0;
   }
 
   /** Whether it is this member. */
@@ -68,6 +74,7 @@ export class KnownLeader {
       leases.follow();
       changes.leadershipLost();
     }
+    if (isOther && leader === 0n) this.#lostAt = now();
     this.#leader = leader;
     this.#leading = leading;
     if (isOther) this.#options.leaderChanged?.(leader);

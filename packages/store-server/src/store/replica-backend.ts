@@ -23,6 +23,7 @@ export function replicaBackend(replica: Replica, limits: BackendLimits): EtcdBac
     store: () => replica.store,
     propose: (command, options) => replica.propose(command, options),
     hasLeader: () => replica.leader !== 0n,
+    leaderlessMs: () => replica.leaderlessMs,
     isLeader: () => replica.leader === replica.id,
     isLearner: () => replica.state.membership.isLearner(replica.id),
     snapshot: (version, signal) =>
