@@ -1,11 +1,12 @@
 /**
- * The Prometheus registry. prom-client prints it and measures the process. Its counters and histograms are
- * not used: they hash their labels at each update, while a child here is a plain number.
+ * The Prometheus registry. prom-client measures the process. Its counters and histograms are not used:
+ * they hash their labels at each update, while a child here is a plain number.
  */
 import { collectDefaultMetrics, type Metric, Registry } from "prom-client";
 import { Distribution } from "./distribution.ts";
 import { type Family, histogramSamples, type Sample } from "./family.ts";
 import type { Meter, MeteredFamily, MeterLabels, Tally } from "./meter.ts";
+import { printFamilies } from "./print-families.ts";
 
 type Header = Omit<Family, "values">;
 
@@ -36,6 +37,18 @@ export class MetricsRegistry extends Registry implements Meter {
     const labelled = (sample: Sample) => (sample.labels ? sample : { ...sample, labels: {} });
     const get = async () => ({ name, help, type, aggregator, values: (await read()).map(labelled) });
     this.registerMetric({ name, get } as unknown as Metric);
+  }
+
+  /** Prometheus text. Other work may run between the reading of two families. */
+  override async metrics(): Promise<string> {
+    return (await printFamilies(this.#read())).join("\n");
+  }
+
+  async *#read(): AsyncGenerator<Family> {
+    // prom-client declares `type` as an enum, but it is the same string.
+    for (const { name } of this.getMetricsAsArray()) {
+      yield (await this.getSingleMetric(name)!.get()) as unknown as Family;
+    }
   }
 
   /**
@@ -108,8 +121,5 @@ const tallySamples = (labels: MeterLabels, { value }: Tally): Sample[] => [{ lab
 
 /** Prometheus text of families that were computed for one scrape, as the store's from one status. */
 export async function familiesText(families: readonly Family[]): Promise<string> {
-  const registry = new MetricsRegistry();
-  for (const family of families) registry.collect(family, () => family.values);
-  const blocks = await Promise.all(families.map(({ name }) => registry.getSingleMetricAsString(name)));
-  return blocks.map((block) => `${block}\n`).join("");
+  return (await printFamilies(families)).join("");
 }

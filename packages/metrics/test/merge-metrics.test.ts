@@ -1,5 +1,6 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import test from "ava";
-import { Counter, Histogram } from "prom-client";
+import { Counter, Histogram, Registry } from "prom-client";
 import { filterMetrics } from "../src/index.ts";
 import { mergeMetrics } from "../src/merge-metrics.ts";
 import { MetricsRegistry } from "../src/registry.ts";
@@ -75,4 +76,30 @@ test("samples without labels are summed up too", async (t) => {
   registry.collect({ name: "calls", help: "help", type: "counter" }, () => [{ value: 2 }]);
   const snapshot = await registry.getMetricsAsJSON();
   t.regex(await mergeMetrics([snapshot, snapshot]), /^calls 4$/m);
+});
+
+test("the text is prom-client's", async (t) => {
+  const registry = new MetricsRegistry();
+  registry.histogram("times", 'a\\b\n"c"', [0.5]).child({ path: 'a\\b\n"c"' }).observe(2);
+  registry.gauge("limit", "help").child({}).value = Number.POSITIVE_INFINITY;
+  registry.gauge("floor", "help").child({}).value = Number.NEGATIVE_INFINITY;
+  registry.counter("unused", "help");
+  new Histogram({ name: "sizes", help: "help", labelNames: ["a"], registers: [registry] }).observe(
+    { a: 1 },
+    1,
+  );
+  t.is(await registry.metrics(), await Registry.prototype.metrics.call(registry));
+});
+
+test("other work runs while many series are printed or merged", async (t) => {
+  const registry = new MetricsRegistry();
+  const calls = registry.counter("calls", "help");
+  for (let i = 0; i < 10_000; i++) calls.child({ resource: `r${i}` }).value = 1;
+  const snapshot = await registry.getMetricsAsJSON();
+  for (const scrape of [() => registry.metrics(), () => mergeMetrics([snapshot])]) {
+    const turn = nextTurn("turn");
+    const text = scrape();
+    t.is(await Promise.race([text, turn]), "turn");
+    t.is((await text).match(/^calls\{/gm)!.length, 10_000);
+  }
 });
