@@ -4,7 +4,7 @@ export { type AggregatedSpec, specOfPaths } from "./aggregated-spec.ts";
 export { loadDescriptions } from "./descriptions.ts";
 export { aggregatedDiscovery } from "./discovery/aggregated-discovery.ts";
 export { apiGroup, apiGroupList, apiResourceList, apiVersions } from "./discovery/legacy-discovery.ts";
-export { openApiV2Text } from "./openapi-v2.ts";
+export { buildOpenApiV2, openApiV2Text } from "./openapi-v2.ts";
 export { openApiV2Protobuf } from "./openapi-v2-protobuf.ts";
 export { openApiV3Document, openApiV3Paths, openApiV3Text } from "./openapi-v3.ts";
 export { openApiV3Protobuf } from "./openapi-v3-protobuf.ts";

@@ -46,14 +46,14 @@ const SECURITY = {
 };
 
 /**
- * Yields the document's JSON in chunks, so that the caller can run other work in between. `others` are parts
- * of aggregated API servers' documents.
+ * Builds the document in steps, so that the caller can run other work in between. `others` are parts of
+ * aggregated API servers' documents. Its parts are shared: they must not be changed.
  */
-export function* openApiV2Text(
+export function* buildOpenApiV2(
   schema: SchemaRegistry,
   descriptions: Descriptions,
   others: readonly AggregatedSpec[] = [],
-): Iterable<string> {
+): Generator<undefined, JsonObject> {
   const versions = schema.groups().flatMap(({ group, versions: list }) => {
     return list.map(({ version }) => ({ group, version }));
   });
@@ -61,27 +61,50 @@ export function* openApiV2Text(
   const writer = new PathWriter(collector, new QueryTexts(schema, descriptions));
   const operations = Object.keys(ROOT_DOCUMENTS).map(rootOperation);
   for (const { group } of schema.groups()) operations.push(...groupOperations(group));
-  for (const { group, version } of versions) operations.push(...operationsOf(schema, group, version));
-  const info = { title: "Kubernetes", version: versionText(schema.gates.version.emulated) };
-  yield `{"swagger":"2.0","info":${objectJson(info)},"paths":{`;
-  yield* entries(byPath(operations), (list) => writer.path(list));
+  for (const { group, version } of versions) {
+    operations.push(...operationsOf(schema, group, version));
+    yield;
+  }
+  const paths: JsonObject = {};
+  const lists = byPath(operations);
+  for (const path of Object.keys(lists).sort()) {
+    paths[path] = writer.path(lists[path]!);
+    yield;
+  }
   const own = { definitions: collector.schemas, parameters: writer.shared };
   const foreign = joinAggregatedSpecs(own, others);
-  yield* more(foreign.paths);
-  yield '},"definitions":{';
-  yield* entries(own.definitions, (model) => model);
-  yield* more(foreign.definitions);
-  yield '},"parameters":{';
-  yield* entries(own.parameters, (parameter) => parameter);
-  yield* more(foreign.parameters);
-  yield `},"securityDefinitions":${objectJson(SECURITY)},"security":[{"BearerToken":[]}]}`;
+  return {
+    swagger: "2.0",
+    info: { title: "Kubernetes", version: versionText(schema.gates.version.emulated) },
+    paths: sorted({ ...paths, ...foreign.paths }),
+    definitions: sorted({ ...own.definitions, ...foreign.definitions }),
+    parameters: sorted({ ...own.parameters, ...foreign.parameters }),
+    securityDefinitions: SECURITY,
+    security: [{ BearerToken: [] }],
+  };
 }
 
-/** Further members of an object that has some already. */
-function* more(object: JsonObject): Iterable<string> {
-  if (Object.keys(object).length === 0) return;
-  yield ",";
-  yield* entries(object, (item) => item!);
+function sorted(object: JsonObject): JsonObject {
+  return Object.fromEntries(Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Yields the JSON of `buildOpenApiV2` in chunks that are quick to make; some are empty. */
+export function* openApiV2Text(
+  schema: SchemaRegistry,
+  descriptions: Descriptions,
+  others: readonly AggregatedSpec[] = [],
+): Iterable<string> {
+  const steps = buildOpenApiV2(schema, descriptions, others);
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) yield "";
+  const { swagger, info, paths, definitions, parameters, ...security } = step.value;
+  yield objectJson({ swagger, info }).slice(0, -1);
+  for (const [name, members] of Object.entries({ paths, definitions, parameters })) {
+    yield `,"${name}":{`;
+    yield* entries(members as JsonObject, (member) => member!);
+    yield "}";
+  }
+  yield `,${objectJson(security).slice(1)}`;
 }
 
 /** The document as an object. */

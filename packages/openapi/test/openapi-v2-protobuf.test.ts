@@ -2,7 +2,7 @@ import { builtinSchema } from "@quorate/kinds";
 import type { JsonObject } from "@quorate/object";
 import test from "ava";
 import { loadDescriptions } from "../src/descriptions.ts";
-import { openApiV2Document } from "../src/openapi-v2.ts";
+import { buildOpenApiV2, openApiV2Document } from "../src/openapi-v2.ts";
 import { openApiV2Protobuf } from "../src/openapi-v2-protobuf.ts";
 import { fieldsOf, first } from "./support/protobuf-fields.ts";
 
@@ -13,6 +13,16 @@ function encode(document: JsonObject): Buffer {
     if (done) return value;
   }
 }
+
+test("the document is built in a step for each path, and encodes as its parsed text does", async (t) => {
+  const [schema, descriptions] = [builtinSchema(), await loadDescriptions()];
+  const steps = buildOpenApiV2(schema, descriptions);
+  let count = 0;
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) count++;
+  t.true(count >= Object.keys(step.value.paths as JsonObject).length);
+  t.true(encode(step.value).equals(encode(openApiV2Document(schema, descriptions))));
+});
 
 test("the protobuf document has every path, CRD and parameter of the JSON one, in its order", async (t) => {
   const document = openApiV2Document(builtinSchema(), await loadDescriptions());

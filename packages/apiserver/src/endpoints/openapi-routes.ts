@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { type JsonObject, notAcceptable, objectJson, parseJson, resourceNotFound } from "@quorate/object";
 import {
   type AggregatedSpec,
+  buildOpenApiV2,
   loadDescriptions,
   openApiV2Protobuf,
   openApiV2Text,
@@ -155,8 +156,8 @@ export class OpenApiRoutes {
 
   async #makeProtobuf(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
     if (name === "v2.protobuf") {
-      // From the text, which is built in slices: with many CRDs it takes seconds.
-      const document = parseJson((await this.#make("v2", others)).body.toString()) as JsonObject;
+      const descriptions = await loadDescriptions(this.#schema.differences);
+      const document = await finish(buildOpenApiV2(this.#schema, descriptions, others));
       return new CachedDocument(await finish(openApiV2Protobuf(document)), PROTOBUF.v2);
     }
     const { body } = await this.#document(name.replace(".protobuf", ""));
@@ -217,7 +218,7 @@ async function join(pieces: Iterable<string>): Promise<Buffer> {
 }
 
 /** Runs an incremental build to its result. */
-async function finish(writing: Generator<void, Buffer>): Promise<Buffer> {
+async function finish<Result>(writing: Generator<void, Result>): Promise<Result> {
   for (let sliceStart = performance.now(); ; ) {
     const { done, value } = writing.next();
     if (done) return value;
