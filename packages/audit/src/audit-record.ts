@@ -23,6 +23,8 @@ import { quoted, quotedWord } from "./quoted.ts";
 
 /** Where events go: one line of JSON each, without its line end. */
 export interface AuditSink {
+  /** It drops the bodies of an event that is larger. */
+  readonly bodyBytesMax?: number;
   /** Resolves once the event is stored as the backend's mode promises, false where it was lost. */
   write(event: string): boolean | Promise<boolean>;
 }
@@ -139,10 +141,15 @@ export class AuditRecord {
     bytes: number,
   ): Promise<void> {
     if (bytes > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
+    const { bodyBytesMax = LIST_LENGTH_MAX } = this.#sink;
     let text = "";
     for await (const item of items) {
       text += `${text === "" ? "" : ","}${this.#jsonOf(item)}`;
       if (text.length > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
+      if (text.length <= bodyBytesMax) continue;
+      // The sink would have to parse the whole event to drop its bodies.
+      this.#requestObject = undefined;
+      return this.annotate(TRUNCATED, "true");
     }
     this.#responseObject = `${goJson(list).slice(0, -1)},"items":[${text}]}`;
   }

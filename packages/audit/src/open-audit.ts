@@ -40,8 +40,12 @@ export function openAudit(settings: AuditSettings, clock: Clock, say: Log, meter
     metrics.events.value++;
     return sinks.length === 1 ? sinks[0]!.write(event) : writeToAll(sinks, event);
   };
+  const bodyBytesMax = Math.max(
+    log && log.format !== "legacy" ? (log.eventBytesMax ?? Number.POSITIVE_INFINITY) : 0,
+    webhook ? (webhook.eventBytesMax ?? Number.POSITIVE_INFINITY) : 0,
+  );
   return {
-    audit: new Audit(policy, { write }, clock, metrics),
+    audit: new Audit(policy, { write, bodyBytesMax }, clock, metrics),
     close: async () => {
       await Promise.all([toLog?.close(), toWebhook?.close()]);
     },

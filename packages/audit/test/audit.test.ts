@@ -334,6 +334,25 @@ test("a list that is too large is recorded without its body, and is not read to 
   t.deepEqual((await recorded(secret, 2, 100)).responseObject.items, [plain, plain]);
 });
 
+test("a list is read no further than a backend keeps it", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const log = { ...LIMITS, path: join(folder, "log"), mode: "batch", bufferEvents: 10 } as const;
+  const itemsRead = async (more: { eventBytesMax?: number; format?: "legacy" }) => {
+    const { audit, close } = open({ log: { ...log, ...more } }, new SystemClock(), "RequestResponse");
+    let read = 0;
+    const items = async function* () {
+      while (read++ < 19) yield { ...secret, text: "x".repeat(1_000) };
+    };
+    await audit.begin(requestOf())!.respondedWithList({ ...secret, kind: "SecretList" }, items(), 0);
+    await close();
+    return read;
+  };
+  t.is(await itemsRead({}), 20);
+  t.is(await itemsRead({ eventBytesMax: 2_000 }), 2);
+  t.is(await itemsRead({ format: "legacy" }), 1);
+});
+
 test("a slip in a rule does not silently make it hold for everybody", (t) => {
   t.throws(() => AuditPolicy.from(policy({ level: "None", users: "jane" })), {
     message: 'field "rules[0].users" must be a list, not a text',
