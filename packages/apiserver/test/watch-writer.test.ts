@@ -8,14 +8,15 @@ import { type FrameEncoder, WatchWriter } from "../src/verbs/watch-writer.ts";
 const EVENTS = 400;
 
 /** A client that reads at once, and events that take 0.1 ms to encode. Returns the revisions it got. */
-function startWriter(isReplaying: boolean): number[] {
+function startWriter(isReplaying: boolean, bytes = 1): number[] {
   let taken = 0;
   const watch: ObjectWatch = {
     isReplaying,
     revision: 0,
     next: (into, max) => {
       const count = Math.min(max, EVENTS - taken);
-      for (let at = 0; at < count; at++) into.push({ type: "ADDED", revision: taken++ } as WatchEvent);
+      for (let at = 0; at < count; at++)
+        into.push({ type: "ADDED", revision: taken++, object: { bytes } } as WatchEvent);
       return count;
     },
     onReady: () => {},
@@ -49,9 +50,16 @@ test.serial("initial and past events give way to other requests, and all arrive 
   );
 });
 
+test.serial("small frames of large objects, as in a Table, give way to other requests", async (t) => {
+  const sent = startWriter(false, 300_000);
+  t.true(sent.length < EVENTS);
+  while (sent.length < EVENTS) await nextTurn();
+  t.is(sent.at(-1), EVENTS - 1);
+});
+
 test.serial("a client that stalls has a megabyte of large events waiting, and then gets the rest", (t) => {
   const types = [...Array(9).fill("ADDED"), "ERROR"];
-  const waiting = types.map((type, revision) => ({ type, revision }) as WatchEvent);
+  const waiting = types.map((type, revision) => ({ type, revision, object: { bytes: 1 } }) as WatchEvent);
   const ignore = () => {};
   const next = (into: WatchEvent[], max: number) => into.push(...waiting.splice(0, max));
   const watch = { next, onReady: ignore, close: ignore } as unknown as ObjectWatch;

@@ -96,7 +96,7 @@ export interface ObjectWatch {
   requestBookmark(): void;
   /** The revision up to which everything has been delivered, as a bookmark would report it. */
   readonly revision: number;
-  /** The next events are initial ones or come from the store's history: there may be very many. */
+  /** The next events are initial ones or are older than the watch: there may be very many. */
   readonly isReplaying?: boolean;
   /**
    * After a `next` that gave fewer than `max`: there are more events, which have yet to be read from the

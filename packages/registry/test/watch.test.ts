@@ -39,6 +39,21 @@ test("a watch from a version has exactly what came after it", async (t) => {
   t.deepEqual(reader.take(), ["ADDED c@4"]);
 });
 
+test("a watch replays what happened before it was opened, and not what follows", async (t) => {
+  const { configMaps } = await openStores(t);
+  const live = await follow(configMaps);
+  for (const name of ["a", "b", "c"]) await put(configMaps, name);
+  await live.until(3);
+  const watch = await configMaps.watch({ namespace: "", allowBookmarks: false, resourceVersion: "2" });
+  await put(configMaps, "d");
+  await live.until(4);
+  watch.next([], 1);
+  t.true(watch.isReplaying);
+  watch.next([], 1);
+  t.false(watch.isReplaying);
+  watch.close();
+});
+
 test("a watch from a version that is yet to come is silent until then", async (t) => {
   const { configMaps } = await openStores(t);
   const reader = await follow(configMaps, { resourceVersion: "3" });

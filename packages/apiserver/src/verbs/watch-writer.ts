@@ -13,7 +13,10 @@ import type { TrackedWatch } from "./watch-tracker.ts";
 
 /** Bound: events that are taken from the cursor at a time. */
 const BATCH_EVENTS_MAX = 64;
-/** Bound: a write ends with the event that passes this size, since a connection may queue only so much. */
+/**
+ * Bound: a write ends with the event that passes this size, in frames, since a connection may queue only so
+ * much, or in objects, which may have to be decoded.
+ */
 const BATCH_BYTES_MAX = 1 << 20;
 /** Frames up to this size are sent together as one write. */
 const JOINED_BYTES_MAX = 128 * 1024;
@@ -105,14 +108,16 @@ export class WatchWriter implements TrackedWatch {
       // Fewer than requested: there are no more now, or the watch calls back in a moment.
       let mayHaveMore = events.length > 0 || this.#watch.next(events, BATCH_EVENTS_MAX) === BATCH_EVENTS_MAX;
       let goesOn = true;
+      let isCostly = false;
       if (events.length > 0) {
         const parts: ByteSource[] = [];
         const bytes = this.#encodeBatch(events, parts);
         mayHaveMore ||= this.#unsent !== undefined;
+        isCostly = this.#unsent !== undefined && bytes < BATCH_BYTES_MAX;
         goesOn = this.#send(events, parts, bytes);
         if (events.at(-1)!.type === "ERROR") this.end();
       }
-      if (mayHaveMore && this.#pauses()) return;
+      if (mayHaveMore && this.#pauses(isCostly)) return;
       if (!goesOn) return;
       if (!mayHaveMore) {
         if (!this.#isCaughtUp) this.#observer.caughtUp();
@@ -125,12 +130,14 @@ export class WatchWriter implements TrackedWatch {
 
   /**
    * Initial and past events are like a list: they too give way to other requests, and to connections that
-   * wait to be accepted. Live events never wait, or writes could outrun them. True if sending goes on later.
+   * wait to be accepted. Live events don't wait, or writes could outrun them, unless a batch `isCostly`:
+   * its frames, such as Table rows, are too small for the client to limit the work. True if sending goes on
+   * later.
    */
-  #pauses(): boolean {
+  #pauses(isCostly: boolean): boolean {
     let pause: Promise<void> | undefined;
     if (bulkLane.isHeldBack && !this.#isCaughtUp) pause = bulkLane.next(JOINED_BYTES_MAX);
-    else if (this.#watch.isReplaying) pause = afterTimeSlice();
+    else if (isCostly || this.#watch.isReplaying) pause = afterTimeSlice();
     if (pause) this.#pauseUntil(pause);
     return this.#isPaused;
   }
@@ -150,7 +157,9 @@ export class WatchWriter implements TrackedWatch {
   #encodeBatch(events: WatchEvent[], parts: ByteSource[]): number {
     let count = 0;
     let bytes = 0;
-    for (; count < events.length && bytes < BATCH_BYTES_MAX; count++) {
+    let objectBytes = 0;
+    for (; count < events.length && Math.max(bytes, objectBytes) < BATCH_BYTES_MAX; count++) {
+      objectBytes += events[count]!.object.bytes;
       const first = parts.length;
       this.#encode(events[count]!, parts);
       for (let at = first; at < parts.length; at++) bytes += parts[at]!.length;

@@ -59,6 +59,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   #ring: EventRing | undefined;
   #sequence = 0;
   readonly #startRevision: number;
+  /** The events up to here had happened when the watch was opened. */
+  readonly #openedRevision: number;
   #revision: number;
   #ready: (() => void) | undefined;
   #isReading = false;
@@ -74,6 +76,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   constructor(start: CursorStart, options: CursorOptions) {
     this.#options = options;
     this.#startRevision = start.revision;
+    this.#openedRevision = options.feedRevision();
     this.#revision = start.revision;
     this.#initial = start.initial;
     this.#enterRing();
@@ -84,7 +87,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   }
 
   get isReplaying(): boolean {
-    return this.#initial !== undefined || this.#pastAt < this.#past.length;
+    if (this.#initial !== undefined || this.#pastAt < this.#past.length) return true;
+    return this.#revision < this.#openedRevision && this.#sequence < (this.#ring?.end ?? 0);
   }
 
   get isBehind(): boolean {
