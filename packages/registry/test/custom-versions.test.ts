@@ -4,7 +4,7 @@ import { builtinSchema } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, parseFieldSelector } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
-import { type ConvertObjects, type ListResult, ObjectInformer } from "../src/index.ts";
+import { afterTimeSlice, type ConvertObjects, type ListResult, ObjectInformer } from "../src/index.ts";
 import { FaultyKv } from "./support/faulty-kv.ts";
 import { configMap, context, openStores } from "./support/open-stores.ts";
 import { WatchReader } from "./support/watch-reader.ts";
@@ -73,6 +73,38 @@ test("an object is shown in each version with its fields and defaults, and store
   t.deepEqual(
     items.map((item) => item.decode().apiVersion),
     ["example.com/v2"],
+  );
+});
+
+/** Ten objects of 100 kB, which v2 has not shown yet. */
+async function openLarge(t: ExecutionContext) {
+  const { dials } = await open(
+    t,
+    definition([version("v1", { a: text() }, true), version("v2", { a: text() })]),
+  );
+  for (let i = 0; i < 10; i++) {
+    await dials("v1").create(dial("v1", `d${i}`, { a: "x".repeat(100_000) }), context("ns"));
+  }
+  return dials("v2");
+}
+
+test.serial("a list that converts a few large objects waits for its time slice", async (t) => {
+  const store = await openLarge(t);
+  while (afterTimeSlice() === undefined);
+  const list = store.list({ namespace: "ns", resourceVersion: "0" });
+  t.is(await Promise.race([list.then(() => "list"), nextTurn("turn")]), "turn");
+  t.is((await list).items.length, 10);
+});
+
+test("a watch converts few large objects at once, and delivers all in order", async (t) => {
+  const store = await openLarge(t);
+  const reader = new WatchReader(await store.watch({ namespace: "ns", allowBookmarks: false }));
+  t.teardown(() => reader.watch.close());
+  t.is(reader.watch.next(reader.events, 64), 2);
+  await reader.until(10);
+  t.deepEqual(
+    reader.events.map(({ object }) => `${object.name} ${object.decode().apiVersion}`),
+    Array.from({ length: 10 }, (_, i) => `d${i} example.com/v2`),
   );
 });
 

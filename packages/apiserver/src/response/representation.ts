@@ -12,7 +12,7 @@ import {
   type KubernetesObject,
   type Status,
 } from "@quorate/object";
-import { afterTimeSlice, type ByteSource, type ListResult, type StoredObject } from "@quorate/registry";
+import { type ByteSource, DecodingPace, type ListResult, type StoredObject } from "@quorate/registry";
 import {
   encodeProtobuf,
   protobufListFrame,
@@ -43,8 +43,6 @@ import { prettyListChunks, textListOf, yamlListChunks } from "./text-list-chunks
 
 /** Bound: bytes of objects that are converted to JSON in one turn. */
 const CONVERTED_BYTES_MAX = 1 << 20;
-/** Bound: objects that are encoded to protobuf between two looks at the time slice. */
-const ENCODED_AT_ONCE = 64;
 const NO_FRAME = { head: Buffer.alloc(0), tail: Buffer.alloc(0) };
 /** A body in pieces, with its length where that is known. */
 type Chunks = Omit<ChunkedBody, "contentType" | "gzip">;
@@ -268,9 +266,11 @@ export class Representation {
   async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<ListBody> {
     const isPartial = media.form !== "";
     const messages: ByteSource[] = [];
+    const pace = new DecodingPace();
     for (const item of result.items) {
       messages.push(codec.listedMessage(item, isPartial));
-      if (messages.length % ENCODED_AT_ONCE === 0) await afterTimeSlice();
+      const pause = pace.after(item);
+      if (pause) await pause;
     }
     const kind = isPartial ? { ...PARTIAL_LIST, version: media.metaVersion } : codec.listKind;
     const frameOf = (list: ListResult) => protobufListFrame(this.#schema, kind, listMetadata(list), messages);

@@ -13,11 +13,10 @@ import {
   type TableRow,
   textOf,
 } from "@quorate/object";
-import { INITIAL_EVENTS_END, type StoredObject } from "@quorate/registry";
+import { DecodingPace, INITIAL_EVENTS_END, type StoredObject } from "@quorate/registry";
 import type { Printer } from "@quorate/schema";
 import type { RequestQuery } from "../request/request-query.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
-import { DecodingPace } from "./decoding-pace.ts";
 import { partialHead, type ResourceCodec } from "./resource-codec.ts";
 import type { Chunk } from "./send-chunks.ts";
 

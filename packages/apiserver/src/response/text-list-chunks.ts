@@ -6,8 +6,7 @@
 import { prettyJson } from "@quorate/codec/indentation";
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
 import { goJson, type JsonObject, objectJson, parseJson } from "@quorate/object";
-import type { ListResult, StoredObject } from "@quorate/registry";
-import { DecodingPace } from "./decoding-pace.ts";
+import { DecodingPace, type ListResult, type StoredObject } from "@quorate/registry";
 import { listMetadata } from "./list-chunks.ts";
 import type { MediaType } from "./media-type.ts";
 import { partialJson, type ResourceCodec } from "./resource-codec.ts";

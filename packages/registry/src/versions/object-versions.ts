@@ -7,13 +7,10 @@ import { internalError, type JsonObject, type KubernetesObject } from "@quorate/
 import type { KindVersions, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { encodeStored, inStoredOrder } from "../cache/stored-bytes.ts";
-import { afterTimeSlice } from "../time-slice.ts";
+import { DecodingPace } from "../decoding-pace.ts";
 import { inBatches, PendingConversions } from "./conversion-batches.ts";
 import { requireValidMetadata } from "./converted-metadata.ts";
 import type { ConvertObjects } from "./object-converter.ts";
-
-/** Bound: objects that are pruned and defaulted between two looks at the time slice. */
-const FITTED_AT_ONCE = 64;
 
 /** By kind, since a version's store and its watches each have their own `ObjectVersions`. */
 const pendingByKind = new WeakMap<KindVersions, PendingConversions>();
@@ -62,6 +59,11 @@ export class ObjectVersions {
     return object.show(kind, isFitted || isOther ? json : undefined);
   }
 
+  /** Whether `now` takes no work. */
+  isCached(object: CachedObject): boolean {
+    return object.shownBy(this.#kind()) !== undefined;
+  }
+
   /** All of them in this version, if that takes no work. */
   cached(objects: readonly CachedObject[]): readonly CachedObject[] | undefined {
     const kind = this.#kind();
@@ -89,12 +91,14 @@ export class ObjectVersions {
     if (objects.every((object) => object.shownBy(kind) === object)) return objects;
     const shown: CachedObject[] = [];
     const waiting = new Set<CachedObject>();
-    for (const [i, object] of objects.entries()) {
-      const isNew = object.shownBy(this.#kind()) === undefined;
+    const pace = new DecodingPace();
+    for (const object of objects) {
+      const isNew = !this.isCached(object);
       const now = this.now(object);
       shown.push(now ?? object);
       if (now === undefined) waiting.add(object);
-      if (isNew && i % FITTED_AT_ONCE === FITTED_AT_ONCE - 1) await afterTimeSlice();
+      const pause = isNew && pace.after(object);
+      if (pause) await pause;
     }
     if (waiting.size === 0) return shown;
     const converted = await this.#byWebhook(waiting);

@@ -1,12 +1,14 @@
 /**
  * A watch of a custom resource in one version. Events are converted as they are delivered. While a conversion
- * webhook call is pending, the watch delivers nothing and holds one batch.
+ * webhook call is pending, or large objects are converted in time slices, the watch delivers nothing and
+ * holds one batch.
  */
 import { messageOf } from "@quorate/base";
 import { internalError, type KubernetesObject, objectJson, StatusError } from "@quorate/object";
 import { TypedEvent } from "../cache/cache-event.ts";
 import { CachedObject } from "../cache/cached-object.ts";
 import { plainObject } from "../cache/plain-object.ts";
+import { DECODED_BYTES_MAX } from "../decoding-pace.ts";
 import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
 import type { Selects } from "../selection.ts";
 import type { ObjectVersions } from "./object-versions.ts";
@@ -49,7 +51,12 @@ export class VersionedWatch implements ObjectWatch {
     const before = into.length;
     let passed = 0;
     try {
-      while (passed < events.length && this.#pass(events[passed] as TypedEvent, into)) passed++;
+      for (let bytes = 0; passed < events.length && bytes < DECODED_BYTES_MAX; passed++) {
+        const event = events[passed] as TypedEvent;
+        if (isChange(event) && !this.#versions.isCached(event.object as CachedObject))
+          bytes += event.object.bytes;
+        if (!this.#pass(event, into)) break;
+      }
     } catch (error) {
       into.push(errorEvent(error));
       passed = events.length;

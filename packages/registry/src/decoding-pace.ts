@@ -1,10 +1,11 @@
 /** Time slices for lists that decode their objects: they cost more than the bytes that they send. */
-import { afterTimeSlice, type StoredObject } from "@quorate/registry";
+import type { StoredObject } from "./stored-object.ts";
+import { afterTimeSlice } from "./time-slice.ts";
 
 /** Bound: bytes of objects between two looks at the time slice. A smaller list is made in one go. */
-const DECODED_BYTES_MAX = 128 << 10;
+export const DECODED_BYTES_MAX = 128 << 10;
 
-/** One for each response. */
+/** One for each loop over objects. */
 export class DecodingPace {
   #bytes = 0;
 
