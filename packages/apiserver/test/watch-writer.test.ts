@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ResponseSink } from "@quorate/http2";
-import type { ObjectWatch, WatchEvent } from "@quorate/registry";
+import { afterTimeSlice, type ObjectWatch, type WatchEvent } from "@quorate/registry";
 import test from "ava";
 import { type FrameEncoder, WatchWriter } from "../src/verbs/watch-writer.ts";
 
@@ -32,7 +32,7 @@ function startWriter(isReplaying: boolean, bytes = 1): number[] {
   const sink = { write: () => true, on: () => {} } as unknown as ResponseSink;
   const ignore = () => {};
   const observer = { sent: ignore, caughtUp: ignore, closed: ignore, failed: ignore };
-  new WatchWriter(watch, sink, encode, observer).start();
+  new WatchWriter(watch, sink, Object.assign(encode, { isDecoding: bytes > 1 }), observer).start();
   return sent;
 }
 
@@ -50,9 +50,10 @@ test.serial("initial and past events give way to other requests, and all arrive 
   );
 });
 
-test.serial("small frames of large objects, as in a Table, give way to other requests", async (t) => {
+test.serial("live events that are decoded for one watcher wait for a time slice", async (t) => {
+  while (afterTimeSlice() === undefined);
   const sent = startWriter(false, 300_000);
-  t.true(sent.length < EVENTS);
+  t.is(sent.length, 0);
   while (sent.length < EVENTS) await nextTurn();
   t.is(sent.at(-1), EVENTS - 1);
 });

@@ -1,4 +1,4 @@
-/** Time slices for lists that decode their objects: they cost more than the bytes that they send. */
+/** Time slices for responses that decode their objects: they cost more than the bytes that they send. */
 import type { StoredObject } from "./stored-object.ts";
 import { afterTimeSlice } from "./time-slice.ts";
 
@@ -16,4 +16,17 @@ export class DecodingPace {
     this.#bytes = 0;
     return afterTimeSlice();
   }
+}
+
+/**
+ * For a response that begins by decoding objects: many such requests may arrive in one turn. Undefined if it
+ * may begin now; else resolves when it may.
+ */
+export function beforeDecoding(objects: readonly StoredObject[]): Promise<void> | undefined {
+  let bytes = 0;
+  for (const object of objects) {
+    bytes += object.bytes;
+    if (bytes >= DECODED_BYTES_MAX) return afterTimeSlice();
+  }
+  return undefined;
 }

@@ -2,7 +2,7 @@ export { setCelTimer } from "@quorate/crd";
 export { InitialEvent } from "./cache/cache-event.ts";
 export type { CacheImage } from "./cache/cache-image.ts";
 export { plainObject } from "./cache/plain-object.ts";
-export { DecodingPace } from "./decoding-pace.ts";
+export { beforeDecoding, DecodingPace } from "./decoding-pace.ts";
 export { IndexInformer } from "./index-informer.ts";
 export { statusOfKvError } from "./kv-status.ts";
 export { ObjectInformer, pullInformers } from "./object-informer.ts";

@@ -12,7 +12,13 @@ import {
   type KubernetesObject,
   type Status,
 } from "@quorate/object";
-import { type ByteSource, DecodingPace, type ListResult, type StoredObject } from "@quorate/registry";
+import {
+  type ByteSource,
+  beforeDecoding,
+  DecodingPace,
+  type ListResult,
+  type StoredObject,
+} from "@quorate/registry";
 import {
   encodeProtobuf,
   protobufListFrame,
@@ -100,12 +106,16 @@ export class Representation {
     codec: ResourceCodec,
     media: MediaType,
   ): void | Promise<void> {
-    exchange.audit?.respondedWith(() => codec.decode(stored));
-    const bytes = this.#objectBytes(exchange, stored, codec, media);
-    if (isLargeYaml(bytes, media))
-      return largeYamlBody(bytes).then((body) => this.#sendOne(exchange, status, media, body));
-    const body = media.encoding === "protobuf" ? bytes : objectBody(bytes, media);
-    return this.#sendOne(exchange, status, media, body);
+    const send = () => {
+      exchange.audit?.respondedWith(() => codec.decode(stored));
+      const bytes = this.#objectBytes(exchange, stored, codec, media);
+      if (isLargeYaml(bytes, media))
+        return largeYamlBody(bytes).then((body) => this.#sendOne(exchange, status, media, body));
+      const body = media.encoding === "protobuf" ? bytes : objectBody(bytes, media);
+      return this.#sendOne(exchange, status, media, body);
+    };
+    const pause = (isDecoded(media) || exchange.audit?.wantsResponse) && beforeDecoding([stored]);
+    return pause ? pause.then(send) : send();
   }
 
   #sendOne(exchange: Exchange, status: number, media: MediaType, body: Buffer): void | Promise<void> {
@@ -184,6 +194,8 @@ export class Representation {
   ): Promise<void> {
     exchange.timing.enter(STAGE.work);
     if (exchange.audit?.wantsResponse) await auditList(exchange.audit, result, codec);
+    const pause = isDecoded(media) && beforeDecoding(result.items);
+    if (pause) await pause;
     if (media.encoding === "yaml" || media.pretty) {
       const list = textListOf(codec, result, media, () => this.tableOptions(exchange, media));
       const chunksOf = media.encoding === "yaml" ? yamlListChunks : prettyListChunks;
@@ -287,6 +299,11 @@ export class Representation {
       }),
     };
   }
+}
+
+/** Whether each response of this form is made anew from its objects. */
+function isDecoded({ form, encoding, pretty }: MediaType): boolean {
+  return form === "Table" || encoding === "yaml" || pretty;
 }
 
 /** Whether so much of a list has to be converted to JSON that other requests must run in between. */

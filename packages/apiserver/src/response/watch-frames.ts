@@ -125,7 +125,8 @@ function tableEncoder(codec: ResourceCodec, options: () => TableOptions): FrameE
     columns = "null";
     return Buffer.from(json);
   };
-  return ({ type, object }, parts) => {
+  const encode: FrameEncoder = ({ type, object }, parts) => {
     parts.push(jsonFrame(type, type === "ERROR" ? object.json : tableOf(object)));
   };
+  return Object.assign(encode, { isDecoding: true });
 }

@@ -4,7 +4,13 @@
  */
 
 import { giveBlocks, type ResponseSink } from "@quorate/http2";
-import { afterTimeSlice, type ByteSource, type ObjectWatch, type WatchEvent } from "@quorate/registry";
+import {
+  afterTimeSlice,
+  type ByteSource,
+  beforeDecoding,
+  type ObjectWatch,
+  type WatchEvent,
+} from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import { bulkLane } from "../response/bulk-lane.ts";
 import { ChunkWriter } from "../response/chunk-writer.ts";
@@ -25,7 +31,11 @@ const JOINED_BYTES_MAX = 128 * 1024;
 export const LARGE_EVENT_BYTES = 2048;
 
 /** Appends the parts of an event's frame, which are shared between watchers wherever they can be. */
-export type FrameEncoder = (event: WatchEvent, parts: ByteSource[]) => void;
+export interface FrameEncoder {
+  (event: WatchEvent, parts: ByteSource[]): void;
+  /** It decodes each object for its own watcher, and its frames are too small to limit that work. */
+  readonly isDecoding?: boolean | undefined;
+}
 
 /** Is notified of what a stream sends and when it ends. */
 export interface WatchObserver {
@@ -108,16 +118,15 @@ export class WatchWriter implements TrackedWatch {
       // Fewer than requested: there are no more now, or the watch calls back in a moment.
       let mayHaveMore = events.length > 0 || this.#watch.next(events, BATCH_EVENTS_MAX) === BATCH_EVENTS_MAX;
       let goesOn = true;
-      let isCostly = false;
       if (events.length > 0) {
+        if (this.#encode.isDecoding && this.#pausesBefore(events)) return;
         const parts: ByteSource[] = [];
         const bytes = this.#encodeBatch(events, parts);
         mayHaveMore ||= this.#unsent !== undefined;
-        isCostly = this.#unsent !== undefined && bytes < BATCH_BYTES_MAX;
         goesOn = this.#send(events, parts, bytes);
         if (events.at(-1)!.type === "ERROR") this.end();
       }
-      if (mayHaveMore && this.#pauses(isCostly)) return;
+      if (mayHaveMore && this.#pauses()) return;
       if (!goesOn) return;
       if (!mayHaveMore) {
         if (!this.#isCaughtUp) this.#observer.caughtUp();
@@ -130,16 +139,23 @@ export class WatchWriter implements TrackedWatch {
 
   /**
    * Initial and past events are like a list: they too give way to other requests, and to connections that
-   * wait to be accepted. Live events don't wait, or writes could outrun them, unless a batch `isCostly`:
-   * its frames, such as Table rows, are too small for the client to limit the work. True if sending goes on
-   * later.
+   * wait to be accepted. Live events never wait, or writes could outrun them. True if sending goes on later.
    */
-  #pauses(isCostly: boolean): boolean {
+  #pauses(): boolean {
     let pause: Promise<void> | undefined;
     if (bulkLane.isHeldBack && !this.#isCaughtUp) pause = bulkLane.next(JOINED_BYTES_MAX);
-    else if (isCostly || this.#watch.isReplaying) pause = afterTimeSlice();
+    else if (this.#watch.isReplaying) pause = afterTimeSlice();
     if (pause) this.#pauseUntil(pause);
     return this.#isPaused;
+  }
+
+  /** Decoding waits for its time slice, for live events too. True if `events` are sent later. */
+  #pausesBefore(events: WatchEvent[]): boolean {
+    const pause = beforeDecoding(events.map(({ object }) => object));
+    if (!pause) return false;
+    this.#unsent = events;
+    this.#pauseUntil(pause);
+    return true;
   }
 
   #pauseUntil(pause: Promise<void>): void {

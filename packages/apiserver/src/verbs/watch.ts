@@ -117,12 +117,13 @@ function contentTypeOf({ encoding }: MediaType): string {
 
 /** WebSocket messages are delimited, so each is one part, and a protobuf frame needs no length prefix. */
 function messageEncoder(frame: FrameEncoder, { encoding }: MediaType): FrameEncoder {
-  return (event, messages) => {
+  const encode: FrameEncoder = (event, messages) => {
     const parts: ByteSource[] = [];
     frame(event, parts);
     const whole = wholeFrame(parts);
     messages.push(encoding === "json" ? whole : whole.subarray(FRAME_LENGTH_BYTES));
   };
+  return Object.assign(encode, { isDecoding: frame.isDecoding });
 }
 
 /** A frame that is one buffer already stays shared between watchers. */
