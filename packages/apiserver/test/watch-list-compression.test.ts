@@ -10,7 +10,8 @@ import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
 
 const COUNT = 300;
-const WATCH_LIST = `${CONFIG_MAPS}?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
+const INITIAL_EVENTS = "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+const WATCH_LIST = `${CONFIG_MAPS}?watch=1&${INITIAL_EVENTS}`;
 const AS_METADATA = ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 const GZIP = { "accept-encoding": "gzip" };
 

@@ -1,51 +1,11 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
-import { type AddressInfo, connect as connectTcp, createServer, type Socket } from "node:net";
+import { connect as connectTcp, type Socket } from "node:net";
 import test, { type ExecutionContext } from "ava";
 import { frame } from "../src/contract/raw-frame.ts";
-import {
-  H2Connection,
-  type H2ConnectionOptions,
-  type H2Stream,
-  HeaderBlock,
-  type HeaderField,
-  HpackDecoder,
-} from "../src/index.ts";
+import { type H2Stream, HeaderBlock, HpackDecoder } from "../src/index.ts";
 import { framesOf, PREFACE, rawClient } from "./support/raw-client.ts";
-
-type Handler = (stream: H2Stream, fields: readonly HeaderField[]) => void;
-
-const BOUNDS: Omit<H2ConnectionOptions, "request" | "closed"> = {
-  concurrentStreamsMax: 100,
-  streamWindowBytes: 64 * 1024,
-  connectionWindowBytes: 1024 * 1024,
-  headerBytesMax: 64 * 1024,
-  queuedBytesMax: 16 * 1024 * 1024,
-  resets: { burst: 100, rate: 100 },
-  idleTimeoutMs: 0,
-  keepAliveIntervalMs: 0,
-  keepAliveTimeoutMs: 0,
-};
-
-/** A server that hands its streams to `handler`; ends with the test. */
-async function serve(
-  t: ExecutionContext,
-  handler: Handler,
-  bounds: Partial<H2ConnectionOptions> = {},
-): Promise<number> {
-  const sockets = new Set<Socket>();
-  const server = createServer((socket) => {
-    sockets.add(socket);
-    new H2Connection(socket, { ...BOUNDS, request: handler, closed: () => {}, ...bounds });
-  });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  t.teardown(() => {
-    for (const socket of sockets) socket.destroy();
-    server.close();
-  });
-  return (server.address() as AddressInfo).port;
-}
+import { BOUNDS, serve } from "./support/serve.ts";
 
 function sessionTo(t: ExecutionContext, port: number, windowBytes?: number): ClientHttp2Session {
   const session = connect(`http://127.0.0.1:${port}`, {
@@ -473,30 +433,4 @@ test("grpc-go's gauge is answered after a pause, every other ping at once", asyn
     answers().map(([, , , payload]) => payload.toString("hex")),
     [other, gauge],
   );
-});
-
-test("a client that trickles window updates is read in batches, and gets all data", async (t) => {
-  const [windowBytes, bodyBytes] = [512 * 1024, 600 * 1024];
-  let pauses = 0;
-  const port = await serve(t, (stream) => {
-    stream.listener = ignoring;
-    stream.connection.socket.on("pause", () => pauses++);
-    stream.respond(head(200));
-    stream.end({ bytes: Buffer.alloc(bodyBytes) });
-  });
-  const { write, until, frames } = rawClient(t, port);
-  const uint32 = (value: number) => Buffer.from(value.toString(16).padStart(8, "0"), "hex");
-  write(
-    frame(4, 0, 0, Buffer.concat([Buffer.from([0, 4]), uint32(windowBytes)])),
-    frame(8, 0, 0, uint32(1 << 30)),
-    frame(1, 5, 1, Buffer.from([0x82, 0x86, 0x84])),
-  );
-  const received = () => frames().reduce((sum, [type, , , { length }]) => sum + (type === 0 ? length : 0), 0);
-  for (let allowed = windowBytes; allowed < bodyBytes; allowed += 4096) {
-    await until(([type]) => type === 4 && received() === allowed);
-    write(frame(8, 0, 1, uint32(4096)));
-  }
-  await until(([type, flags]) => type === 0 && flags === 1);
-  t.is(received(), bodyBytes);
-  t.is(pauses, (bodyBytes - windowBytes) / 4096 - 16);
 });
