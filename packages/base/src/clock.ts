@@ -46,7 +46,8 @@ export function startTimer(delayMs: number, run: () => void, keepsAlive = true):
     handle = setTimeout(() => (leftMs > ms ? wait(leftMs - ms) : run()), ms);
     if (!keepsAlive) handle.unref();
   };
-  wait(delayMs);
+  // The time left of a deadline may be negative, of which Node would print a warning into the log.
+  wait(Math.max(0, delayMs));
   return { cancel: () => clearTimeout(handle) };
 }
 

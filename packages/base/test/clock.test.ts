@@ -1,5 +1,13 @@
 import test from "ava";
-import { CodedError, hasCode, ManualClock, SystemClock, safeInteger, seededRandom } from "../src/index.ts";
+import {
+  CodedError,
+  hasCode,
+  ManualClock,
+  SystemClock,
+  safeInteger,
+  seededRandom,
+  startTimer,
+} from "../src/index.ts";
 
 test("timers of a manual clock fire in order of time, then of making, and can be cancelled", (t) => {
   const clock = new ManualClock();
@@ -54,4 +62,11 @@ test("a timer waits as long as it is told, also longer than the system's can", (
   Object.assign(globalThis, { setTimeout });
   t.deepEqual(waits, [2 ** 31 - 1, days30 - 2 ** 31 + 1]);
   t.is(fired, 1);
+});
+
+test("a timer whose time has passed runs without a warning from Node", async (t) => {
+  const warnings: string[] = [];
+  process.on("warning", ({ name }) => warnings.push(name));
+  await new Promise<void>((run) => startTimer(-5, run));
+  t.false(warnings.includes("TimeoutNegativeWarning"));
 });
