@@ -1,6 +1,6 @@
 import { Audit, AuditPolicy } from "@quorate/audit";
 import { SystemClock } from "@quorate/base";
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import { ApiClient, type Json } from "./support/api-client.ts";
 import type { KeyPair } from "./support/certificates.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
@@ -57,5 +57,36 @@ test("every request leaves an event with who, what and the response, the rejecte
     t.deepEqual(events[1]!["annotations"]["authorization.k8s.io/decision"], "forbid");
   } finally {
     await server.close();
+  }
+});
+
+async function startAudited(t: ExecutionContext, rule: object, sink: ConstructorParameters<typeof Audit>[1]) {
+  const policy = AuditPolicy.from({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [rule] });
+  const server = await startTestServer({ audit: new Audit(policy, sink, new SystemClock()) });
+  const admin = new ApiClient(server.server.url, server.ca, server.admin);
+  t.teardown(() => {
+    admin.close();
+    return server.close();
+  });
+  return { server, admin };
+}
+
+test("an event has a Table or metadata as they were sent, without the objects' data", async (t) => {
+  const events: string[] = [];
+  const rule = { level: "RequestResponse", verbs: ["get", "list"], omitManagedFields: true };
+  const { admin } = await startAudited(t, rule, { write: (event) => events.push(event) > 0 });
+  await admin.post(CONFIG_MAPS, { ...configMap("a"), data: { key: "confidential" } });
+  for (const [path, form] of [
+    [CONFIG_MAPS, "Table"],
+    [CONFIG_MAPS, "PartialObjectMetadataList"],
+    [`${CONFIG_MAPS}/a`, "Table"],
+    [`${CONFIG_MAPS}/a`, "PartialObjectMetadata"],
+  ] as const) {
+    await admin.get(path, { accept: `application/json;as=${form};g=meta.k8s.io;v=v1` });
+    const { responseObject } = JSON.parse(events.at(-1)!);
+    t.is(responseObject.kind, form);
+    const object = responseObject.rows?.[0].object ?? responseObject.items?.[0] ?? responseObject;
+    t.like(object, { kind: "PartialObjectMetadata", metadata: { name: "a", managedFields: undefined } });
+    t.notRegex(events.at(-1)!, /confidential/);
   }
 });

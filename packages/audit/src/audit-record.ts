@@ -11,6 +11,7 @@ import {
   formatMicroTime,
   goJson,
   isObject,
+  type JsonObject,
   type KubernetesObject,
   type ObjectMeta,
   objectJson,
@@ -134,10 +135,13 @@ export class AuditRecord {
     if (this.wantsResponse) this.#responseObject = this.#jsonOf(body());
   }
 
-  /** A list as the response, if `wantsResponse`. `items` are read one by one, and take `bytes` as stored. */
+  /**
+   * A list as the response, if `wantsResponse`. `items`, the rows of a Table, are read one by one, and take
+   * `bytes` as stored.
+   */
   async respondedWithList(
     list: KubernetesObject,
-    items: AsyncIterable<KubernetesObject>,
+    items: AsyncIterable<object>,
     bytes: number,
   ): Promise<void> {
     if (bytes > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
@@ -151,7 +155,8 @@ export class AuditRecord {
       this.#requestObject = undefined;
       return this.annotate(TRUNCATED, "true");
     }
-    this.#responseObject = `${goJson(list).slice(0, -1)},"items":[${text}]}`;
+    const field = isTable(list) ? "rows" : "items";
+    this.#responseObject = `${goJson(list).slice(0, -1)},"${field}":[${text}]}`;
   }
 
   /** A Status as the response. */
@@ -172,8 +177,8 @@ export class AuditRecord {
     return this.#sink.write(this.#event(stage));
   }
 
-  #jsonOf(object: KubernetesObject): string {
-    return goJson(this.#rule.omitManagedFields ? withoutManagedFields(object) : object);
+  #jsonOf(object: object): string {
+    return goJson(this.#rule.omitManagedFields ? withoutManagedFields(object as JsonObject) : object);
   }
 
   #event(stage: AuditStage): string {
@@ -248,8 +253,18 @@ function userText(user: UserInfo): string {
   return text;
 }
 
-function withoutManagedFields(object: KubernetesObject): object {
-  if (!isObject(object.metadata)) return object;
+function isTable({ kind, apiVersion }: KubernetesObject): boolean {
+  return kind === "Table" && String(apiVersion).startsWith("meta.k8s.io/");
+}
+
+/** Of an object, a Table, or a row, which has no metadata of its own. */
+function withoutManagedFields(object: JsonObject): JsonObject {
+  if (!isObject(object.metadata)) {
+    return isObject(object.object) ? { ...object, object: withoutManagedFields(object.object) } : object;
+  }
+  if (isTable(object as KubernetesObject) && Array.isArray(object.rows)) {
+    return { ...object, rows: (object.rows as JsonObject[]).map(withoutManagedFields) };
+  }
   const { managedFields, ...metadata } = object.metadata;
   return { ...object, metadata };
 }

@@ -1,18 +1,43 @@
-/** Puts a list into its audit event. Decoded at once, a large one would stall the server or fill its heap. */
+/**
+ * Puts a list into its audit event, in the form in which it is sent: a Table or a PartialObjectMetadataList
+ * of Secrets has none of their data. Decoded at once, a large one would stall the server or fill its heap.
+ */
 import type { AuditRecord } from "@quorate/audit";
-import type { KubernetesObject } from "@quorate/object";
-import { type ListResult, timeSliced } from "@quorate/registry";
+import { type JsonObject, type KubernetesObject, parseJson } from "@quorate/object";
+import { type ListResult, type StoredObject, timeSliced } from "@quorate/registry";
 import { listMetadata } from "./list-chunks.ts";
-import type { ResourceCodec } from "./resource-codec.ts";
+import type { MediaType } from "./media-type.ts";
+import { partialJson, type ResourceCodec } from "./resource-codec.ts";
+import { type TableOptions, tableRow } from "./table-chunks.ts";
 
-/** Other requests run between its objects. */
-export function auditList(audit: AuditRecord, result: ListResult, codec: ResourceCodec): Promise<void> {
-  const metadata = listMetadata(result) as KubernetesObject["metadata"];
-  const list = { kind: codec.listKind.kind, apiVersion: codec.apiVersion, metadata };
-  const bytes = result.items.reduce((sum, item) => sum + item.bytes, 0);
-  return audit.respondedWithList(list, decoded(result, codec), bytes);
+/** How the list is sent. */
+export interface ListForm {
+  readonly codec: ResourceCodec;
+  readonly media: MediaType;
+  /** Present for a Table. */
+  readonly table: TableOptions | undefined;
 }
 
-async function* decoded({ items }: ListResult, codec: ResourceCodec): AsyncGenerator<KubernetesObject> {
-  for await (const item of timeSliced(items)) yield codec.decode(item);
+/** Other requests run between its objects. */
+export function auditList(audit: AuditRecord, result: ListResult, form: ListForm): Promise<void> {
+  const { codec, media, table } = form;
+  const metadata = listMetadata(result) as KubernetesObject["metadata"];
+  const list =
+    media.form === ""
+      ? { kind: codec.listKind.kind, apiVersion: codec.apiVersion, metadata }
+      : { kind: media.form, apiVersion: `meta.k8s.io/${media.metaVersion}`, metadata };
+  const columns = table && { columnDefinitions: codec.kind.printer.columns };
+  const isWhole = media.form === "" || table?.include === "Object";
+  const bytes = isWhole ? result.items.reduce((sum, item) => sum + item.bytes, 0) : 0;
+  return audit.respondedWithList({ ...list, ...columns }, decoded(result, form), bytes);
+}
+
+async function* decoded({ items }: ListResult, form: ListForm): AsyncGenerator<object> {
+  for await (const item of timeSliced(items)) yield itemOf(item, form);
+}
+
+function itemOf(item: StoredObject, { codec, media, table }: ListForm): object {
+  if (table) return tableRow(codec, item, table);
+  if (media.form === "") return codec.decode(item);
+  return parseJson(partialJson(item.peekMetadataJson(), media.metaVersion).toString()) as JsonObject;
 }

@@ -10,6 +10,7 @@ import {
   goJson,
   type JsonObject,
   type KubernetesObject,
+  parseJson,
   type Status,
 } from "@quorate/object";
 import {
@@ -107,7 +108,7 @@ export class Representation {
     media: MediaType,
   ): void | Promise<void> {
     const send = () => {
-      exchange.audit?.respondedWith(() => codec.decode(stored));
+      exchange.audit?.respondedWith(() => this.#objectAsSent(exchange, stored, codec, media));
       const bytes = this.#objectBytes(exchange, stored, codec, media);
       if (isLargeYaml(bytes, media))
         return largeYamlBody(bytes).then((body) => this.#sendOne(exchange, status, media, body));
@@ -116,6 +117,12 @@ export class Representation {
     };
     const pause = (isDecoded(media) || exchange.audit?.wantsResponse) && beforeDecoding([stored]);
     return pause ? pause.then(send) : send();
+  }
+
+  #objectAsSent(exchange: Exchange, stored: StoredObject, codec: ResourceCodec, media: MediaType) {
+    if (media.form === "") return codec.decode(stored);
+    const json = this.#objectBytes(exchange, stored, codec, { ...media, encoding: "json" });
+    return parseJson(json.toString()) as KubernetesObject;
   }
 
   #sendOne(exchange: Exchange, status: number, media: MediaType, body: Buffer): void | Promise<void> {
@@ -193,7 +200,10 @@ export class Representation {
     media: MediaType,
   ): Promise<void> {
     exchange.timing.enter(STAGE.work);
-    if (exchange.audit?.wantsResponse) await auditList(exchange.audit, result, codec);
+    if (exchange.audit?.wantsResponse) {
+      const table = media.form === "Table" ? this.tableOptions(exchange, media) : undefined;
+      await auditList(exchange.audit, result, { codec, media, table });
+    }
     const pause = isDecoded(media) && beforeDecoding(result.items);
     if (pause) await pause;
     if (media.encoding === "yaml" || media.pretty) {
