@@ -71,6 +71,8 @@ export class Exchange {
   auditAnnotations: Readonly<Record<string, string>> | undefined;
   /** A bug of ours ended the request: its last audit stage is Panic. */
   isPanicked = false;
+  /** Set once the last audit event is written and the response waits for it; resolves when it is sent. */
+  heldResponse: Promise<void> | undefined;
 
   /** API Priority and Fairness: the request's seats; absent if it is exempt. */
   ticket: FlowTicket | undefined;
@@ -143,8 +145,19 @@ export class Exchange {
     headers["content-length"] = body.length;
     this.bytesSent = body.length;
     const isEmpty = this.method === "HEAD" || body.length === 0;
-    if (!this.#sendHeaders(status, headers, isEmpty) || isEmpty) return;
-    this.sink.end(body);
+    this.#began(status);
+    const { audit } = this;
+    // A request that has timed out is still running, and its last event is not due yet.
+    if (audit?.holdsResponse && this.terminatedWith !== 504 && !isLongRunning(this.info)) {
+      const kept = audit.reached(this.isPanicked ? "Panic" : "ResponseComplete");
+      this.heldResponse = Promise.resolve(kept)
+        .then(() => this.#sendWhole(status, headers, isEmpty ? undefined : body))
+        .catch(() => this.abort());
+    } else this.#sendWhole(status, headers, isEmpty ? undefined : body);
+  }
+
+  #sendWhole(status: number, headers: OutgoingHttpHeaders, body: Buffer | undefined): void {
+    if (this.responder.respond(status, headers, body === undefined) && body) this.sink.end(body);
   }
 
   /** A response without a body: 304, 301. */

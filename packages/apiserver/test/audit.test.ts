@@ -1,3 +1,4 @@
+import { EventEmitter, once } from "node:events";
 import { Audit, AuditPolicy } from "@quorate/audit";
 import { SystemClock } from "@quorate/base";
 import test, { type ExecutionContext } from "ava";
@@ -89,4 +90,49 @@ test("an event has a Table or metadata as they were sent, without the objects' d
     t.like(object, { kind: "PartialObjectMetadata", metadata: { name: "a", managedFields: undefined } });
     t.notRegex(events.at(-1)!, /confidential/);
   }
+});
+
+/** A blocking backend: each event is emitted with the function that acknowledges it. */
+function blockingSink() {
+  const written = new EventEmitter();
+  const write = (event: string) =>
+    new Promise<boolean>((resolve) => written.emit("event", JSON.parse(event), resolve));
+  const next = () => once(written, "event") as Promise<[Json, (isKept: boolean) => void]>;
+  return { sink: { write, holdsResponses: true }, written, next };
+}
+
+test("with a blocking webhook a write is acknowledged only after its last event", async (t) => {
+  const { sink, written, next } = blockingSink();
+  const rule = { level: "Metadata", verbs: ["create"], omitStages: ["RequestReceived"] };
+  const { admin } = await startAudited(t, rule, sink);
+  const order: string[] = [];
+  written.on("event", ({ stage, responseStatus }) => order.push(`${stage} ${responseStatus.code}`));
+  const created = admin.post(CONFIG_MAPS, configMap("a")).then(({ status }) => order.push(`${status}`));
+  const [, acknowledge] = await next();
+  await admin.get(`${CONFIG_MAPS}/a`);
+  order.push("acknowledged");
+  acknowledge(true);
+  await created;
+  t.deepEqual(order, ["ResponseComplete 201", "acknowledged", "201"]);
+});
+
+test("a request whose client left before it ran is not recorded as a success", async (t) => {
+  const { sink, next } = blockingSink();
+  const { admin } = await startAudited(t, { level: "Metadata", verbs: ["delete"] }, sink);
+  const stream = admin.open("DELETE", `${CONFIG_MAPS}/a`).on("error", () => {});
+  const [, acknowledge] = await next();
+  stream.close(8);
+  await admin.get(CONFIG_MAPS);
+  acknowledge(true);
+  const [event] = await next();
+  t.like(event, { stage: "ResponseComplete", responseStatus: { code: 504, reason: "Timeout" } });
+});
+
+test("the 500 for a lost event does not wait for the webhook again", async (t) => {
+  const { sink, next } = blockingSink();
+  const { admin } = await startAudited(t, { level: "Metadata", verbs: ["create"] }, sink);
+  const created = admin.post(CONFIG_MAPS, configMap("a"));
+  const [, acknowledge] = await next();
+  acknowledge(false);
+  t.is((await created).status, 500);
 });

@@ -26,8 +26,13 @@ import { quoted, quotedWord } from "./quoted.ts";
 export interface AuditSink {
   /** It drops the bodies of an event that is larger. */
   readonly bodyBytesMax?: number;
-  /** Resolves once the event is stored as the backend's mode promises, false where it was lost. */
-  write(event: string): boolean | Promise<boolean>;
+  /** Whether a response has to wait until `write` has resolved for its last event. */
+  readonly holdsResponses?: boolean;
+  /**
+   * Resolves once the event is stored as the backend's mode promises, false where it was lost. `previous` is
+   * what `write` returned for the request's previous stage, which this event must not overtake.
+   */
+  write(event: string, previous?: Promise<boolean>): boolean | Promise<boolean>;
 }
 
 /** What is known when a request arrives. */
@@ -75,6 +80,8 @@ export class AuditRecord {
   #status: Status | undefined;
   #requestObject: string | undefined;
   #responseObject: string | undefined;
+  #previous: Promise<boolean> | undefined;
+  #hasLostEvent = false;
 
   constructor(rule: AuditRule, sink: AuditSink, clock: Clock, request: AuditedRequest) {
     this.#rule = rule;
@@ -89,6 +96,11 @@ export class AuditRecord {
 
   get wantsResponse(): boolean {
     return this.#rule.level === "RequestResponse";
+  }
+
+  /** Whether the response has to wait for the last event; not the 500 for an event that was lost. */
+  get holdsResponse(): boolean {
+    return this.#sink.holdsResponses === true && !this.#hasLostEvent;
   }
 
   /** The first value of a key wins. `level`: the minimum level that records it, if above Metadata. */
@@ -174,7 +186,13 @@ export class AuditRecord {
   /** Writes the event of a stage unless the policy leaves it out; false where it was lost. */
   reached(stage: AuditStage): boolean | Promise<boolean> {
     if (this.#rule.omitStages.includes(stage)) return true;
-    return this.#sink.write(this.#event(stage));
+    const kept = this.#sink.write(this.#event(stage), this.#previous);
+    if (!(kept instanceof Promise)) return kept;
+    this.#previous = kept.then((isKept) => {
+      this.#hasLostEvent ||= !isKept;
+      return isKept;
+    });
+    return this.#previous;
   }
 
   #jsonOf(object: object): string {

@@ -36,16 +36,17 @@ export function openAudit(settings: AuditSettings, clock: Clock, say: Log, meter
     toLog && sinkOf(toLog, log, metrics),
     toWebhook && sinkOf(toWebhook, webhook, metrics),
   ].filter((one) => one !== undefined);
-  const write = (event: string) => {
+  const write: AuditSink["write"] = (event, previous) => {
     metrics.events.value++;
-    return sinks.length === 1 ? sinks[0]!.write(event) : writeToAll(sinks, event);
+    return sinks.length === 1 ? sinks[0]!.write(event, previous) : writeToAll(sinks, event, previous);
   };
   const bodyBytesMax = Math.max(
     log && log.format !== "legacy" ? (log.eventBytesMax ?? Number.POSITIVE_INFINITY) : 0,
     webhook ? (webhook.eventBytesMax ?? Number.POSITIVE_INFINITY) : 0,
   );
+  const holdsResponses = webhook !== undefined && webhook.mode !== "batch";
   return {
-    audit: new Audit(policy, { write, bodyBytesMax }, clock, metrics),
+    audit: new Audit(policy, { write, bodyBytesMax, holdsResponses }, clock, metrics),
     close: async () => {
       await Promise.all([toLog?.close(), toWebhook?.close()]);
     },
@@ -59,18 +60,22 @@ function sinkOf(
   metrics: AuditMetrics,
 ): AuditSink {
   return {
-    write: (whole) => {
+    write: (whole, previous) => {
       const event = eventBytesMax === undefined ? whole : truncatedEvent(whole, eventBytesMax);
       if (event === undefined) metrics.lostBy("truncate").value++;
-      const kept = event !== undefined && backend.write(event);
+      const kept = event !== undefined && backend.write(event, previous);
       if (mode === "blocking-strict") return kept;
       return kept instanceof Promise ? kept.then(() => true) : true;
     },
   };
 }
 
-function writeToAll(backends: readonly AuditSink[], event: string): boolean | Promise<boolean> {
-  const kept = backends.map((backend) => backend.write(event));
+function writeToAll(
+  backends: readonly AuditSink[],
+  event: string,
+  previous: Promise<boolean> | undefined,
+): boolean | Promise<boolean> {
+  const kept = backends.map((backend) => backend.write(event, previous));
   if (kept.every((one) => typeof one === "boolean")) return kept.every(Boolean);
   return Promise.all(kept).then((all) => all.every(Boolean));
 }

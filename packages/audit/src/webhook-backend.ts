@@ -82,9 +82,12 @@ export class AuditWebhookBackend implements AuditSink {
     );
   }
 
-  write(event: string): boolean | Promise<boolean> {
+  write(event: string, previous?: Promise<boolean>): boolean | Promise<boolean> {
     const { mode, bufferEvents, batchEvents, batchWaitMs, batchBytesMax = BATCH_BYTES_MAX } = this.#settings;
-    if (mode !== "batch") return this.#track(this.#post([event]), 1);
+    if (mode !== "batch") {
+      const post = () => this.#post([event]);
+      return this.#track(previous ? previous.then(post) : post(), 1);
+    }
     if (this.#buffered >= bufferEvents) {
       this.#lost.overflowed();
       return false;

@@ -79,3 +79,17 @@ test("in blocking mode the end waits for the events of the last responses", asyn
   await backend.close();
   t.deepEqual(collector.events, [1]);
 });
+
+test("in blocking mode an event does not overtake the previous stage of its request", async (t) => {
+  const { backend, collector, happened } = await setUp(t, { mode: "blocking" });
+  collector.status = 0;
+  const started = Promise.resolve(backend.write("1"));
+  await once(happened, "call");
+  collector.status = 200;
+  void backend.write("2", started);
+  await backend.write("3");
+  await backend.write("4");
+  collector.held[0]!.end();
+  await backend.close();
+  t.deepEqual(collector.events, [3, 4, 2]);
+});

@@ -5,11 +5,13 @@
 import type { TLSSocket } from "node:tls";
 import type { Audit } from "@quorate/audit";
 import type { Clock } from "@quorate/base";
-import { unauthorized } from "@quorate/object";
+import { timeout, unauthorized } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { sourceIPs } from "../request/source-ips.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
+
+const CANCELED = "request did not complete within requested timeout - context canceled";
 
 function begin(audit: Audit, clock: Clock, exchange: Exchange): void {
   const { headers, request, user, info: attributes, auditId, auditAnnotations, timing } = exchange;
@@ -46,9 +48,11 @@ export class AuditFilter implements Filter {
     this.#audit.requireAuditStored(kept);
   }
 
-  finish({ audit, statusCode, isPanicked }: Exchange): void {
-    if (audit === undefined) return;
-    if (statusCode <= 0) audit.responded(200);
+  finish({ audit, statusCode, isPanicked, heldResponse }: Exchange): void {
+    if (audit === undefined || heldResponse) return;
+    // Aborted before any response, as when the client leaves a queue: that must not read as a success.
+    if (statusCode < 0) audit.respondedStatus(timeout(CANCELED).status);
+    else if (statusCode === 0) audit.responded(200);
     void audit.reached(isPanicked ? "Panic" : "ResponseComplete");
   }
 }

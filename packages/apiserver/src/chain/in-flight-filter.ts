@@ -52,6 +52,11 @@ export class InFlightFilter implements Filter {
   }
 
   finish(exchange: Exchange): void {
+    if (exchange.heldResponse) void exchange.heldResponse.then(() => this.#release(exchange));
+    else this.#release(exchange);
+  }
+
+  #release(exchange: Exchange): void {
     if (!this.#exchanges.delete(exchange.serial)) this.#longRunning.delete(exchange);
     if (this.size === 0) this.#whenIdle?.();
   }
