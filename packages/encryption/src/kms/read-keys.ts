@@ -29,6 +29,8 @@ export class ReadKeys {
   readonly #meter: EncryptionMeter;
   readonly #keys = new BoundedCache<string, Transformer>(KEYS_MAX);
   readonly #asked = new Map<string, Promise<Transformer>>();
+  /** The keys for which the plugin did not respond when it was last asked. */
+  readonly #unreachable = new BoundedCache<string, KmsUnreachable>(KEYS_MAX);
   readonly #failed: FailedKeys;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -44,16 +46,27 @@ export class ReadKeys {
     this.#failed = new FailedKeys(clock, recovered);
   }
 
-  /** A promise only on a cache miss. */
+  /** A promise only on a cache miss. It rejects at once for a key that has timed out, until it is there. */
   find(stored: StoredKey): Transformer | Promise<Transformer> {
     const id = idOf(stored);
+    const key = this.#load(id, stored);
+    // Safety: the changes of all resources wait behind a value that waits for its key.
+    const failure = key instanceof Promise && this.#unreachable.get(id);
+    return failure ? Promise.reject(failure) : key;
+  }
+
+  #load(id: string, stored: StoredKey): Transformer | Promise<Transformer> {
     const known = this.#keys.get(id);
     if (known) return known;
     let asked = this.#asked.get(id);
     if (!asked) {
       asked = this.#ask(id, stored).finally(() => this.#asked.delete(id));
       this.#asked.set(id, asked);
-      asked.catch(() => this.#retryLater(id, stored));
+      asked.catch((error: unknown) => {
+        if (error instanceof KmsUnreachable) this.#unreachable.set(id, error);
+        else this.#unreachable.delete(id);
+        this.#retryLater(id, stored);
+      });
     }
     return asked;
   }
@@ -72,11 +85,12 @@ export class ReadKeys {
     // A copy: the given fields are views that would keep a whole response in memory.
     const codec = KMS_MESSAGES.encryptedObject;
     const copy = codec.decode(codec.encode({ source, keyId, annotations, sourceType }));
-    this.#failed.add(id, () => this.find(copy));
+    this.#failed.add(id, () => this.#load(id, copy));
   }
 
   #keep(id: string, transformer: Transformer): void {
     this.#keys.set(id, transformer);
+    this.#unreachable.delete(id);
     this.#meter.keysCached(this.#name, this.#keys.size);
   }
 
