@@ -23,13 +23,20 @@ export interface RootCa {
   readonly isRootCaGuessed?: boolean | undefined;
 }
 
+/** A bundle that this controller replaced, and the revision and time of that write. */
+interface Replacement {
+  readonly bundle: string;
+  readonly revision: number;
+  readonly atMs: number;
+}
+
 /** One for each controller that writes `ca.crt`. */
 export class RootCaOwnership {
   readonly #context: ControllerContext;
   readonly #controller: string;
   readonly #rootCa: RootCa;
-  /** By uid: the bundle that this controller replaced, and the revision of that write. */
-  readonly #replaced = new Map<string, { readonly bundle: string; readonly revision: number }>();
+  /** By uid. */
+  readonly #replaced = new Map<string, Replacement>();
   readonly #logged = new Set<string>();
 
   constructor(context: ControllerContext, controller: string, rootCa: RootCa) {
@@ -46,16 +53,12 @@ export class RootCaOwnership {
   }
 
   /** Milliseconds to leave an object whose `ca.crt` is `bundle` alone before asking again; 0: write now. */
-  async delayForExisting({ metadata }: KubernetesObject, bundle: string): Promise<number> {
+  async delayForExisting({ metadata }: KubernetesObject, bundle: string | undefined): Promise<number> {
     if (!this.#isForeign(bundle)) return 0;
-    const replaced = this.#replaced.get(metadata.uid ?? "");
-    let why: string;
-    if (await this.#isLeaseHeld()) why = "kube-controller-manager holds its Lease";
-    else if (this.#rootCa.isRootCaGuessed) {
-      why = "--root-ca-file is not set, and --client-ca-file did not issue the serving certificate";
-    } else if (replaced?.bundle === bundle && Number(metadata.resourceVersion) > replaced.revision) {
-      why = "another controller restored its bundle; give both the same --root-ca-file";
-    } else return 0;
+    const last = this.#replaced.get(metadata.uid ?? "");
+    const isRestored = last?.bundle === bundle && Number(metadata.resourceVersion) > last.revision;
+    const why = await this.#findReasonToLeave(bundle, isRestored ? last : undefined);
+    if (why === undefined) return 0;
     if (!this.#logged.has(why)) {
       this.#logged.add(why);
       const object = `${metadata.namespace}/${metadata.name}`;
@@ -65,15 +68,35 @@ export class RootCaOwnership {
   }
 
   /** Records that `written` replaced an object whose `ca.crt` was `bundle`. */
-  replaced(bundle: string, written: StoredObject | undefined): void {
+  replaced(bundle: string | undefined, written: StoredObject | undefined): void {
     if (!written || !this.#isForeign(bundle)) return;
     if (this.#replaced.size >= REPLACED_MAX) this.#replaced.clear();
-    this.#replaced.set(written.decode().metadata.uid ?? "", { bundle, revision: written.revision });
+    const atMs = this.#context.clock.now();
+    this.#replaced.set(written.decode().metadata.uid ?? "", { bundle, revision: written.revision, atMs });
   }
 
-  /** No controller publishes a value without a certificate, so such a value is always repaired. */
-  #isForeign(bundle: string): boolean {
-    return bundle !== this.#rootCa.rootCertificate && bundle.includes("-----BEGIN CERTIFICATE-----");
+  /** `undone`: our last write, if `bundle` has come back since. */
+  async #findReasonToLeave(bundle: string, undone: Replacement | undefined): Promise<string | undefined> {
+    if (bundle === "") {
+      // It helps no pod, and may be a user's mistake: it stays only while somebody insists on it.
+      const isRecent = undone && this.#context.clock.now() - undone.atMs < RECHECK_MS;
+      if (!isRecent && !(undone && (await this.#isLeaseHeld()))) return undefined;
+      return "another controller restored an empty bundle; give kube-controller-manager --root-ca-file";
+    }
+    if (await this.#isLeaseHeld()) return "kube-controller-manager holds its Lease";
+    if (this.#rootCa.isRootCaGuessed) {
+      return "--root-ca-file is not set, and --client-ca-file did not issue the serving certificate";
+    }
+    return undone && "another controller restored its bundle; give both the same --root-ca-file";
+  }
+
+  /**
+   * Whether another controller may have published it; all else is always repaired. Compat: without
+   * `--root-ca-file` or a CA inside its kubeconfig, kube-controller-manager publishes an empty bundle.
+   */
+  #isForeign(bundle: string | undefined): bundle is string {
+    if (bundle === undefined || bundle === this.#rootCa.rootCertificate) return false;
+    return bundle === "" || bundle.includes("-----BEGIN CERTIFICATE-----");
   }
 
   #isLeaseHeld(): Promise<boolean> {

@@ -65,6 +65,7 @@ for (const [why, reverts] of [
   ["holds its Lease", 0],
   ["--root-ca-file is not set", 0],
   ["restored its bundle", 1],
+  ["restored an empty bundle", 1],
 ] as const) {
   test(`another controller's CA bundle stays, and the log says: ${why}`, async (t) => {
     const plane = await controlPlane(t);
@@ -99,14 +100,15 @@ for (const [why, reverts] of [
         },
       });
     }
+    const [other, damaged] = why.includes("empty") ? ["", "wrong"] : [OTHER, ""];
     for (let i = 0; i < reverts; i++) {
-      await publish(OTHER);
+      await publish(other);
       await holds(AUTHORITY);
     }
-    await publish(OTHER);
+    await publish(other);
     t.regex(String(await logged.promise), new RegExp(why));
-    await holds(OTHER);
-    await publish("");
+    await holds(other);
+    await publish(damaged);
     await holds(AUTHORITY);
   });
 }

@@ -23,7 +23,7 @@ export interface NamespaceObjectOptions {
   /** For an object with a CA bundle, which kube-controller-manager may publish too. */
   readonly rootCa?: {
     readonly ownership: RootCaOwnership;
-    readonly bundleOf: (object: KubernetesObject) => string;
+    readonly bundleOf: (object: KubernetesObject) => string | undefined;
   };
 }
 
@@ -93,7 +93,7 @@ export class NamespaceObjects implements Controller {
       else await this.#create(make(name));
     } else if (reconcile?.(found.decode())) {
       const object = found.decode();
-      const bundle = rootCa?.bundleOf(object) ?? "";
+      const bundle = rootCa?.bundleOf(object);
       const delayMs = await rootCa?.ownership.delayForExisting(object, bundle);
       if (delayMs) {
         this.#queue?.addAfter(name, delayMs);

@@ -22,7 +22,7 @@ export function rootCertificate(
   const ownership = new RootCaOwnership(context, CONTROLLER, { rootCertificate: caBundle, isRootCaGuessed });
   return new NamespaceObjects(context, {
     controllerName: CONTROLLER,
-    rootCa: { ownership, bundleOf: (configMap) => stringMapIn(configMap, "data")[KEY] ?? "" },
+    rootCa: { ownership, bundleOf: (configMap) => stringMapIn(configMap, "data")[KEY] },
     resource: "configmaps",
     objectName: NAME,
     make: (namespace) => ({

@@ -112,7 +112,7 @@ export class SecretTokens implements Controller {
     if (account === undefined || (wanted.uid !== "" && wanted.uid !== uid)) return this.#remove(secret);
     if (this.#isWhole(secret)) return undefined;
     const data = stringMapIn(secret, "data");
-    const bundle = Buffer.from(data["ca.crt"] ?? "", "base64").toString();
+    const bundle = Buffer.from(data["ca.crt"] ?? "", "base64").toString() || undefined;
     const delayMs =
       data["token"] && data["namespace"]
         ? await this.#ownership.delayForExisting(secret, bundle)
