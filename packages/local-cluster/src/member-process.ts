@@ -7,12 +7,14 @@ import { EventEmitter } from "node:events";
 import { closeSync, mkdirSync, openSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { startTimer } from "@quorate/base";
 import { MEMBER_VARIABLE, type MemberReport, type StopOrder } from "@quorate/host/member-report";
 
 const COMMAND = fileURLToPath(new URL("../../quorate/bin/quorate.mjs", import.meta.url));
 
 /** Bound: a log larger than this is rotated to `.1` when the member starts. */
 const LOG_BYTES_MAX = 16 * 1024 * 1024;
+/** Bound: how long a member may take to stop, beyond the time that its shutdown flags ask for. */
 const STOP_MS = 10_000;
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 15_000;
@@ -54,6 +56,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
   #extraArgs: readonly string[] = [];
   #failedStarts = 0;
   #stopping = false;
+  #drainMs = 0;
   #startedAt = 0;
   #pauseMs = FIRST_PAUSE_MS;
   #restartTimer: NodeJS.Timeout | undefined;
@@ -135,9 +138,9 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
     if (isWholeCluster && this.#state === "starting") child.kill("SIGKILL");
     else if (child.connected) child.send({ order: "stop", isWholeCluster } satisfies StopOrder);
     else child.kill("SIGTERM");
-    const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
+    const timer = startTimer(STOP_MS + this.#drainMs, () => child.kill("SIGKILL"));
     await this.#ended;
-    clearTimeout(timer);
+    timer.cancel();
   }
 
   #hear(report: MemberReport): void {
@@ -146,6 +149,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
     } else {
       if (report.event === "ready") {
         this.#state = "ready";
+        this.#drainMs = report.drainMs;
         this.#failedStarts = Number.NEGATIVE_INFINITY;
         this.emit("ready");
       }

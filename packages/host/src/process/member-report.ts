@@ -5,8 +5,11 @@
 
 /** Sent by the member. */
 export type MemberReport =
-  /** It serves requests; `leader` is the name of the current leader, as far as it knows. */
-  | { readonly event: "ready"; readonly leader: string | undefined }
+  /**
+   * It serves requests; `leader` is the name of the current leader, as far as it knows. `drainMs` is the time
+   * that its flags add to a graceful shutdown.
+   */
+  | { readonly event: "ready"; readonly leader: string | undefined; readonly drainMs: number }
   | { readonly event: "leader"; readonly leader: string | undefined }
   /** It can't run; the process ends after this. */
   | { readonly event: "failed"; readonly code: string; readonly message: string };

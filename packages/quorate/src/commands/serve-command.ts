@@ -36,12 +36,14 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
     log,
     leaderChanged: (leader) => void reportToParent({ event: "leader", leader }),
   });
+  const drainMs = options.shutdownDelayMs + flags.shutdownWatchTerminationGracePeriod;
   let isReady = false;
   const ready = member.untilReady().then(async () => {
     isReady = true;
     const { host: address, port } = options.apiServer.listen;
     log.info({ address, port, kubeconfig: options.kubeconfigFile }, "ready to serve requests");
-    await Promise.all([reportToParent({ event: "ready", leader: member.leader }), notifySystemd("READY=1")]);
+    const reported = reportToParent({ event: "ready", leader: member.leader, drainMs });
+    await Promise.all([reported, notifySystemd("READY=1")]);
     keepCompiledCode();
     tuneEngine("api");
     await giveBackMemory();
@@ -59,7 +61,6 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
   if (failure instanceof Error) throw failure;
   log.info({ why: failure }, "stopping");
   void notifySystemd("STOPPING=1");
-  const drainMs = options.shutdownDelayMs + flags.shutdownWatchTerminationGracePeriod;
   const overdue = startTimer(STOP_MS + drainMs, () => {
     log.error("stopping took too long, ending now");
     process.exit(1);
