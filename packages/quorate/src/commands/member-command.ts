@@ -14,6 +14,7 @@ import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput, renderValue } from "../terminal/output.ts";
 import { renderTable } from "../terminal/render-table.ts";
 import { inviteCommand } from "./invite-command.ts";
+import { newMemberFlags } from "./new-member-flags.ts";
 
 interface OutputFlags extends AdminFlags {
   readonly output: OutputForm;
@@ -108,17 +109,12 @@ async function welcome(
 ): Promise<void> {
   if (flags.output !== "plain") print(await renderValue(member, flags.output));
   else {
-    const others = (await admin.members())
-      .filter(({ id }) => id !== member.id)
-      // The new member would take the URLs of a namesake for its own.
-      .map((one) => (one.name === name ? { ...one, name: one.id.toString(16) } : one));
-    const all = [...others, { ...member, name }].filter((one) => one.name !== "");
-    const initial = all.flatMap((one) => one.peerUrls.map((url) => `${one.name}=${url}`)).join(",");
+    const lines = newMemberFlags({ ...member, name }, await admin.members());
     const kind = flags.voter ? "a voter" : "a learner: it votes once it is promoted";
-    say(`Member ${member.id.toString(16)} was added as ${kind}. Start it with an empty data directory and:`);
+    say(`Member ${member.id.toString(16)} was added as ${kind}.`);
+    say("Start it with the cluster's certificates, an otherwise empty data directory, and:");
     say("");
-    say(`  --name ${name} --initial-cluster-state existing \\`);
-    say(`  --initial-cluster ${initial}`);
+    say(`  ${lines.join(" \\\n  ")}`);
     say("");
   }
   if (!flags.promote || flags.voter) return;
@@ -185,7 +181,8 @@ function replaceCommand(): Command {
         const member = findMember(await admin.members(), text);
         const added = await admin.replace(member.id, flags.newPeerUrls ?? member.peerUrls, !flags.voter);
         if (flags.output === "plain") say(`Member ${shown(member)} was removed.`);
-        await welcome(admin, [added, name ?? (member.name || "NAME")], flags);
+        const successor = member.isArbiter ? { ...added, isArbiter: true } : added;
+        await welcome(admin, [successor, name ?? (member.name || "NAME")], flags);
       }),
     );
 }
