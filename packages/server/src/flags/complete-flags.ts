@@ -233,6 +233,17 @@ function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefi
   };
 }
 
+/** This member's URL in `--initial-cluster`, if the default of `--listen-peer-urls` does not serve it. */
+function findUnheardPeerUrl(flags: ServeFlags, given: readonly string[]): string | undefined {
+  if (given.includes("--listen-peer-urls") || flags.initialAdvertisePeerUrls) return undefined;
+  const prefix = `${flags.name}=`;
+  const own = (flags.initialCluster?.split(",") ?? [])
+    .filter((entry) => entry.startsWith(prefix))
+    .map((entry) => entry.slice(prefix.length));
+  const isHeard = (url: string) => flags.listenPeerUrls.includes(url.replace("//localhost:", "//127.0.0.1:"));
+  return own.some(isHeard) ? undefined : own[0];
+}
+
 /** Makes what is missing; throws BAD_FLAGS for flags that conflict. `given`: see `givenFlagsOf`. */
 export async function completeFlags(
   parsed: ServeFlags,
@@ -264,6 +275,11 @@ export async function completeFlags(
   }
   if (flags.endpointReconcilerType === "master-count") {
     warn("--endpoint-reconciler-type=master-count is deprecated: lease is used instead");
+  }
+  const unheard = findUnheardPeerUrl(flags, given);
+  if (unheard) {
+    const listening = `this member listens on ${flags.listenPeerUrls.join()}`;
+    warn(`--initial-cluster has the others call ${unheard}, but ${listening}: set --listen-peer-urls`);
   }
   const isSecurePeer = !externalStore && flags.listenPeerUrls.some((url) => url.startsWith("https:"));
   const { made, kubeconfigFile } = needsCertificates(flags, isSecurePeer)
