@@ -90,9 +90,10 @@ async function openLarge(t: ExecutionContext) {
 
 test.serial("a list that converts a few large objects waits for its time slice", async (t) => {
   const store = await openLarge(t);
-  while (afterTimeSlice() === undefined);
+  let nextSlice = afterTimeSlice();
+  while (nextSlice === undefined) nextSlice = afterTimeSlice();
   const list = store.list({ namespace: "ns", resourceVersion: "0" });
-  t.is(await Promise.race([list.then(() => "list"), nextTurn("turn")]), "turn");
+  t.is(await Promise.race([list.then(() => "list"), nextSlice.then(() => "slice")]), "slice");
   t.is((await list).items.length, 10);
 });
 
