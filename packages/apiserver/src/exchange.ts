@@ -144,16 +144,16 @@ export class Exchange {
     const headers = this.#headers(contentType, extra);
     headers["content-length"] = body.length;
     this.bytesSent = body.length;
-    const isEmpty = this.method === "HEAD" || body.length === 0;
+    const sent = this.method === "HEAD" || body.length === 0 ? undefined : body;
     this.#began(status);
     const { audit } = this;
     // A request that has timed out is still running, and its last event is not due yet.
     if (audit?.holdsResponse && this.terminatedWith !== 504 && !isLongRunning(this.info)) {
       const kept = audit.reached(this.isPanicked ? "Panic" : "ResponseComplete");
       this.heldResponse = Promise.resolve(kept)
-        .then(() => this.#sendWhole(status, headers, isEmpty ? undefined : body))
+        .then(() => this.#sendWhole(status, headers, sent))
         .catch(() => this.abort());
-    } else this.#sendWhole(status, headers, isEmpty ? undefined : body);
+    } else this.#sendWhole(status, headers, sent);
   }
 
   #sendWhole(status: number, headers: OutgoingHttpHeaders, body: Buffer | undefined): void {
