@@ -79,8 +79,9 @@ export class RootCaOwnership {
   async #findReasonToLeave(bundle: string, undone: Replacement | undefined): Promise<string | undefined> {
     if (bundle === "") {
       // It helps no pod, and may be a user's mistake: it stays only while somebody insists on it.
-      const isRecent = undone && this.#context.clock.now() - undone.atMs < RECHECK_MS;
-      if (!isRecent && !(undone && (await this.#isLeaseHeld()))) return undefined;
+      if (!undone) return undefined;
+      const isRecent = this.#context.clock.now() - undone.atMs < RECHECK_MS;
+      if (!isRecent && !(await this.#isLeaseHeld())) return undefined;
       return "another controller restored an empty bundle; give kube-controller-manager --root-ca-file";
     }
     if (await this.#isLeaseHeld()) return "kube-controller-manager holds its Lease";
