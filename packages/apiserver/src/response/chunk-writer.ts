@@ -55,3 +55,10 @@ export class ChunkWriter {
     return [...this.#full, this.#block.subarray(0, this.#at)];
   }
 }
+
+/** The parts one after the other, in pooled blocks that the caller must release. */
+export function copyToChunks(parts: readonly ByteSource[]): Buffer[] {
+  const out = new ChunkWriter();
+  for (const part of parts) out.writeSource(part);
+  return out.end();
+}

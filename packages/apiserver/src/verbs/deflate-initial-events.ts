@@ -12,7 +12,7 @@ import {
 } from "@quorate/registry";
 import type { ResourceRequest } from "../resource-request.ts";
 import { bulkLane } from "../response/bulk-lane.ts";
-import { ChunkWriter } from "../response/chunk-writer.ts";
+import { copyToChunks } from "../response/chunk-writer.ts";
 import type { EncodedItems, Piece } from "../response/deflated-items.ts";
 import type { GzipSink } from "../response/gzip-sink.ts";
 import type { MediaType } from "../response/media-type.ts";
@@ -46,9 +46,7 @@ function addedEvents(items: readonly StoredObject[], frame: FrameEncoder): Encod
   const encode = (start: number, end: number): Buffer[] => {
     const parts: ByteSource[] = [];
     for (let at = start; at < end; at++) frame(new InitialEvent(items[at]!), parts);
-    const out = new ChunkWriter();
-    for (const part of parts) out.writeSource(part);
-    return out.end();
+    return copyToChunks(parts);
   };
   return { items, encode };
 }

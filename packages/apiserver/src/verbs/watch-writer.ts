@@ -13,7 +13,7 @@ import {
 } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import { bulkLane } from "../response/bulk-lane.ts";
-import { ChunkWriter } from "../response/chunk-writer.ts";
+import { copyToChunks } from "../response/chunk-writer.ts";
 import { joinFrames } from "./join-frames.ts";
 import type { TrackedWatch } from "./watch-tracker.ts";
 
@@ -203,10 +203,9 @@ export class WatchWriter implements TrackedWatch {
 
   /** Deltas go through pooled blocks: a new buffer for each would keep V8 collecting the whole heap. */
   #sendCopied(parts: readonly ByteSource[]): boolean {
-    const out = new ChunkWriter();
-    for (const part of parts) out.writeSource(part);
     let goesOn = true;
-    for (const chunk of out.end()) goesOn = this.#sink.write(chunk, (error) => error ?? giveBlocks([chunk]));
+    for (const chunk of copyToChunks(parts))
+      goesOn = this.#sink.write(chunk, (error) => error ?? giveBlocks([chunk]));
     return goesOn;
   }
 
