@@ -3,6 +3,7 @@ import { runInNewContext } from "node:vm";
 import { type AccessAttributes, NodeAuthorizer, NodeReferenceInformer, type UserInfo } from "@quorate/auth";
 import { SystemClock, silent } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
+import { StoredMessages } from "@quorate/schema";
 import test from "ava";
 import { openFixture, pod } from "./support/admission-fixture.ts";
 
@@ -112,6 +113,57 @@ test("a node reads what its pods refer to, and nothing else", async (t) => {
     references.stop();
     await fixture.close();
   }
+});
+
+test("a node reaches through every field of a stored pod, but not through a mirror pod", async (t) => {
+  const fixture = await openFixture();
+  const references = new NodeReferenceInformer(fixture.stores, new SystemClock(), silent);
+  t.teardown(() => [references.stop(), fixture.close()][1]);
+  const container = (name: string) => ({
+    name,
+    image: "nginx",
+    env: [{ name: "A", valueFrom: { secretKeyRef: { name: `${name}-env`, key: "a" } } }],
+    envFrom: [{ configMapRef: { name: `${name}-from` } }],
+  });
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const created = await fixture.add(
+    pod({
+      nodeName: "n1",
+      initContainers: [container("init")],
+      containers: [container("main")],
+      volumes: [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec: claim } } }],
+      resourceClaims: [
+        { name: "direct", resourceClaimName: "named" },
+        { name: "template", resourceClaimTemplateName: "t" },
+      ],
+    }),
+  );
+  const messages = new StoredMessages(fixture.schema, { group: "", version: "v1", kind: "Pod" });
+  const put = async (nodeName: string, annotations: Record<string, string>) => {
+    const value = messages.encode({
+      ...created,
+      metadata: { ...created.metadata, annotations },
+      spec: { ...created.spec, nodeName, ephemeralContainers: [container("debug")] },
+      status: {
+        resourceClaimStatuses: [{ name: "template", resourceClaimName: "generated" }],
+        extendedResourceClaimStatus: { resourceClaimName: "extended", requestMappings: [] },
+      },
+    });
+    await fixture.kv.put({ key: Buffer.from("/registry/pods/default/p"), value });
+    t.truthy((await fixture.stores.store("", "pods").get("default", "p")).message);
+    return references.references();
+  };
+  const targets = [
+    ...["init", "main", "debug"].map((name) => `secrets/default/${name}-env`),
+    ...["init", "main", "debug"].map((name) => `configmaps/default/${name}-from`),
+    ...["named", "generated", "extended"].map((name) => `resourceclaims/default/${name}`),
+    "persistentvolumeclaims/default/p-scratch",
+  ];
+  const graph = await put("n1", {});
+  for (const target of targets) t.true(graph.reaches("n1", target), target);
+  await put("n2", { "kubernetes.io/config.mirror": "" });
+  t.true(graph.reaches("n2", "pods/default/p"));
+  for (const target of targets) t.false(graph.reaches("n2", target), target);
 });
 
 const none = { references: () => Promise.reject(new Error("nothing is to be looked up")) };

@@ -153,7 +153,7 @@ function serviceTarget(reference: unknown, stored: StoredObject | undefined, que
   const fail = (why: string): never => {
     throw unreachable(reference, query, why);
   };
-  const { spec } = stored?.decode() ?? fail(`service "${name}" not found`);
+  const { spec } = stored?.decodeSparsely() ?? fail(`service "${name}" not found`);
   const isExternal = stringIn(spec, "type") === "ExternalName";
   const host = stringIn(spec, isExternal ? "externalName" : "clusterIP");
   if (host === "" || host === "None") fail(`cannot route to service with ClusterIP "${host}"`);

@@ -30,7 +30,7 @@ export class ServiceResolver {
 
   /** Rejects with the reason if the Service can't be resolved. */
   async of({ namespace, name, port }: RemoteApi["service"]): Promise<HostPort> {
-    const service = (await this.#lookup.find("", "services", namespace, name))?.decode();
+    const service = (await this.#lookup.find("", "services", namespace, name))?.decodeSparsely();
     if (service === undefined) throw new Error(`service "${name}" not found`);
     const type = stringIn(service.spec, "type") || "ClusterIP";
     if (type === "ExternalName") {

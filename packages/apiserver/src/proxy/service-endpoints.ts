@@ -39,7 +39,7 @@ export async function readyEndpoints(
     resourceVersion: "0",
   });
   const ranked = items.flatMap((item) => {
-    const slice = item.decode();
+    const slice = item.decodeSparsely();
     const isOther = stringIn(slice, "addressType") !== family;
     return endpointsOf(slice, portName).map((endpoint) => ({
       endpoint,

@@ -13,7 +13,7 @@ async function podAt(stores: ObjectStores, address: string): Promise<KubernetesO
   const { items } = await stores
     .store("", "pods")
     .list({ namespace: "", resourceVersion: "0", fieldSelector });
-  return items[0]?.decode();
+  return items[0]?.decodeSparsely();
 }
 
 /** `otherwise` dials addresses that no running pod has. */

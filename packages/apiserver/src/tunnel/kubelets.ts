@@ -60,7 +60,7 @@ export class Kubelets {
 
   /** Throws a 404 for an unknown node, a 500 for one without an address. */
   async find(nodeName: string): Promise<Kubelet> {
-    const node = (await this.#stores.store("", "nodes").get("", nodeName)).decode();
+    const node = (await this.#stores.store("", "nodes").get("", nodeName)).decodeSparsely();
     const host = this.#addressOf(node);
     const daemon = objectIn(objectIn(node.status, "daemonEndpoints"), "kubeletEndpoint");
     const port = numberIn(daemon, "Port") || this.#settings.port;

@@ -6,7 +6,7 @@ const CONTAINER_LISTS = ["initContainers", "containers", "ephemeralContainers"];
 
 /** The pod that the path names. */
 export async function podOf(request: ResourceRequest): Promise<KubernetesObject> {
-  return (await request.api.stores.store("", "pods").get(request.namespace, request.name)).decode();
+  return (await request.api.stores.store("", "pods").get(request.namespace, request.name)).decodeSparsely();
 }
 
 /** `wanted`, or the only one there is. Throws a 400 where the pod has no such container, or several. */

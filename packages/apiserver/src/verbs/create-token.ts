@@ -21,7 +21,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { ObjectLookup } from "@quorate/registry";
+import { ObjectLookup, type StoredObject } from "@quorate/registry";
 import { parseApiVersion } from "@quorate/schema";
 import type { TokenRequestSpec } from "@quorate/schema/api/authentication/v1";
 import type { ResourceRequest } from "../resource-request.ts";
@@ -53,12 +53,12 @@ export async function createToken(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "CREATE", dryRun, kind: TOKEN_REQUEST, options: given };
   requireIdentity(request, body);
   body.metadata.namespace = namespace;
-  const account = (await request.enterStore().get(namespace, name)).decode();
+  const account = referenceTo(await request.enterStore().get(namespace, name));
   body.spec ??= {};
   if (!hasField(body.spec, "expirationSeconds")) body.spec["expirationSeconds"] = DEFAULT_SECONDS;
   // Compat: NodeRestriction compares the audience that a kubelet requests or omits with the pod's.
   await mutate(request, write, body, undefined);
-  fillIn(request, body, account, tokens.audiences);
+  fillIn(request, body, account.uid, tokens.audiences);
   requireValid(request, body);
   await api.admission.validate(admissionRequest(request, write, body, undefined));
   const bindings = await bindingsOf(request, body);
@@ -72,7 +72,7 @@ export async function createToken(request: ResourceRequest): Promise<void> {
   const { token, id } = await tokens
     .issue({
       namespace,
-      account: referenceTo(account),
+      account,
       audiences,
       expirationSeconds: isExtended ? tokens.extendedSeconds : seconds,
       warnAfterSeconds: isExtended ? seconds : 0,
@@ -100,11 +100,10 @@ function requireIdentity(request: ResourceRequest, { metadata }: KubernetesObjec
 function fillIn(
   request: ResourceRequest,
   body: KubernetesObject,
-  account: KubernetesObject,
+  uid: string,
   audiences: readonly string[],
 ): void {
   const { metadata } = body;
-  const uid = account.metadata.uid ?? "";
   if (metadata.uid && metadata.uid !== uid) {
     const head = `the UID in the token request (${metadata.uid})`;
     const why = `${head} does not match the UID of the service account (${uid})`;
@@ -151,30 +150,31 @@ async function bindingsOf(request: ResourceRequest, { spec }: KubernetesObject):
   }
   const resource = `${kind.toLowerCase()}s`;
   const namespace = core === "Node" ? "" : request.namespace;
-  const object = (await request.api.stores.store("", resource).get(namespace, name)).decode();
+  const object = await request.api.stores.store("", resource).get(namespace, name);
+  const reference = referenceTo(object);
   const uid = stringIn(wanted, "uid");
-  if (uid !== "" && uid !== object.metadata.uid) {
+  if (uid !== "" && uid !== reference.uid) {
     const why = "does not match the UID in record. The object might have been deleted and then recreated";
     const text = `the UID in the bound object reference (${uid}) ${why}`;
     throw conflict({ group, resource: kind }, name, text);
   }
-  if (core === "Secret") return { secret: referenceTo(object) };
-  if (core === "Node") return { node: referenceTo(object) };
-  if (stringIn(object.spec, "serviceAccountName") !== request.name) {
+  if (core === "Secret") return { secret: reference };
+  if (core === "Node") return { node: reference };
+  if (object.valueAt("spec.serviceAccountName") !== request.name) {
     const why = "to pod running with different serviceaccount name.";
     throw badRequest(`cannot bind token for serviceaccount "${request.name}" ${why}`);
   }
-  return { pod: referenceTo(object), ...(await nodeOf(request, object)) };
+  return { pod: reference, ...(await nodeOf(request, object)) };
 }
 
 /** The node of a pod, for information: it may be gone. */
-async function nodeOf(request: ResourceRequest, pod: KubernetesObject): Promise<TokenBindings> {
-  const name = stringIn(pod.spec, "nodeName");
-  if (name === "") return {};
+async function nodeOf(request: ResourceRequest, pod: StoredObject): Promise<TokenBindings> {
+  const name = pod.valueAt("spec.nodeName");
+  if (typeof name !== "string" || name === "") return {};
   const node = await new ObjectLookup(request.api.stores).find("", "nodes", "", name);
-  return { node: node ? referenceTo(node.decode()) : { name, uid: "" } };
+  return { node: node ? referenceTo(node) : { name, uid: "" } };
 }
 
-function referenceTo({ metadata }: KubernetesObject): TokenReference {
-  return { name: metadata.name ?? "", uid: metadata.uid ?? "" };
+function referenceTo(object: StoredObject): TokenReference {
+  return { name: object.name, uid: object.metadataValue("uid") ?? "" };
 }

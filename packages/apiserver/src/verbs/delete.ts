@@ -45,7 +45,7 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   if (resource.flags.deleteReturnsObject || !deleted) {
     return api.representation.sendObject(exchange, status, object, codec, media);
   }
-  const uid = result.uid ?? object.decode().metadata.uid ?? "";
+  const uid = result.uid ?? object.metadataValue("uid") ?? "";
   const body = success(request.ref, request.name, uid) as unknown as JsonObject;
   if (api.schema.gates.hasChange("ResourceVersionInSuccess")) {
     body.metadata = { resourceVersion: String(object.revision) };

@@ -32,9 +32,8 @@ interface Life {
   readonly endMs: number;
 }
 
-/** Decoding a whole pod for each request would cost more than the request. */
 const lifeOf = perRevision((object): Life => {
-  const { uid, deletionTimestamp } = object.decode().metadata;
+  const [uid, deletionTimestamp] = [object.metadataValue("uid"), object.metadataValue("deletionTimestamp")];
   return { uid, endMs: deletionTimestamp ? parseTime(deletionTimestamp) : Number.POSITIVE_INFINITY };
 });
 

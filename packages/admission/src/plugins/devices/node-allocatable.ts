@@ -35,7 +35,7 @@ export async function requireNodeSupport(
     const { nodeName, nodeSelector } = spec.perDeviceNodeSelection ? device : spec;
     let node: Node | undefined;
     if (nodeName) {
-      node = (await objects.find("", "nodes", "", nodeName))?.decode() as Node | undefined;
+      node = (await objects.find("", "nodes", "", nodeName))?.decodeSparsely() as Node | undefined;
       if (node === undefined) throw deny(request, `node "${nodeName}" not found for device "${device.name}"`);
     } else {
       const terms = nodeSelector?.nodeSelectorTerms?.map(matcherOf);

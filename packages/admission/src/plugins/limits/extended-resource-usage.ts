@@ -43,7 +43,7 @@ async function chargedPod(
 ): Promise<KubernetesObject | undefined> {
   const owner = owningPod(object!);
   if (owner === undefined) return undefined;
-  const pod = (await objects.find("", "pods", namespace, owner.name))?.decode();
+  const pod = (await objects.find("", "pods", namespace, owner.name))?.decodeSparsely();
   if (pod?.metadata.uid !== owner.uid) return undefined;
   const named = stringIn(objectIn(pod.status, "extendedResourceClaimStatus"), "resourceClaimName");
   if (named !== "") return named === object!.metadata.name ? pod : undefined;

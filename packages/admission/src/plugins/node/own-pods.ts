@@ -50,8 +50,7 @@ export async function admitPod(
   const { operation, object } = request;
   if (operation === "CREATE") return admitMirror(node, request, object!, dependencies);
   if (operation === "DELETE") {
-    const pod = await podOf(request, dependencies);
-    if (stringIn(pod.spec, "nodeName") === node) return;
+    if (await isOnNode(node, request, dependencies)) return;
     throw deny(request, `node "${node}" can only delete pods with spec.nodeName set to itself`);
   }
   const what = `unexpected operation "${operation}"`;
@@ -83,8 +82,7 @@ export async function admitEviction(
   request: AdmissionRequest,
   dependencies: NodeCheckDependencies,
 ): Promise<void> {
-  const pod = await podOf(request, dependencies);
-  if (stringIn(pod.spec, "nodeName") === node) return;
+  if (await isOnNode(node, request, dependencies)) return;
   throw deny(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
 }
 
@@ -108,11 +106,11 @@ async function admitMirror(
   if (isTrueIn(owner, "blockOwnerDeletion")) {
     throw deny(request, `node "${node}" must not set blockOwnerDeletion on an owner reference`);
   }
-  const own = (await objects.find("", "nodes", "", node))?.decode();
-  if (own === undefined) throw notFound({ group: "", resource: "node" }, node);
+  const ownUid = (await objects.find("", "nodes", "", node))?.metadataValue("uid");
+  if (ownUid === undefined) throw notFound({ group: "", resource: "node" }, node);
   const uid = stringIn(owner, "uid");
-  if (uid !== own.metadata.uid) {
-    throw deny(request, `node ${node} UID mismatch: expected ${uid} got ${own.metadata.uid}`);
+  if (uid !== ownUid) {
+    throw deny(request, `node ${node} UID mismatch: expected ${uid} got ${ownUid}`);
   }
   const reference = apiReferenceOf(pod);
   if (reference === undefined) return;
@@ -149,12 +147,13 @@ function statusPart(pod: KubernetesObject, field: string): unknown {
   return pod.status?.[field] ?? null;
 }
 
-async function podOf(
+async function isOnNode(
+  node: string,
   { namespace, name, object }: AdmissionRequest,
   { objects }: NodeCheckDependencies,
-): Promise<KubernetesObject> {
+): Promise<boolean> {
   const podName = name || (object?.metadata.name ?? "");
   const pod = await objects.find("", "pods", namespace, podName);
   if (pod === undefined) throw notFound({ group: "", resource: "pod" }, podName);
-  return pod.decode();
+  return pod.valueAt("spec.nodeName") === node;
 }

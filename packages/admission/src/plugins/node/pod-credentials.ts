@@ -32,6 +32,12 @@ const MIGRATED_DRIVERS = Object.entries({
   vsphereVolume: "csi.vsphere.vmware.com",
 });
 
+/** All that the checks read of a pod. */
+const POD_FIELDS = {
+  metadata: { name: true, namespace: true, uid: true, annotations: true },
+  spec: { nodeName: true, serviceAccountName: true, volumes: true },
+} as const;
+
 /** The spec of an object that a volume leads to; undefined if it is missing. */
 type FindSpec = (
   group: string,
@@ -81,7 +87,7 @@ async function requireAudience(
     const found =
       name === "" ? undefined : await dependencies.objects.find(group, `${singular}s`, namespace, name);
     if (found === undefined) missing.push(notFound({ group, resource: singular }, name).message);
-    return found && objectIn(found.decode(), "spec");
+    return found && objectIn(found.decodeSparsely(), "spec");
   };
   if (await requestsAudience(pod, audience, findSpec)) return;
   // Compat: no role is asked while it is unknown what a volume requests.
@@ -170,7 +176,7 @@ export async function admitPodCertificate(
     ["serviceAccountUID", "serviceaccounts", namespace, account],
   ] as const) {
     const found = await dependencies.objects.find("", resource, place, name);
-    if (found?.decode().metadata.uid === stringIn(spec, field)) continue;
+    if (found?.metadataValue("uid") === stringIn(spec, field)) continue;
     throw deny(request, `spec.${field} is not the UID of ${resource} "${name}"`);
   }
   const signer = stringIn(spec, "signerName");
@@ -213,5 +219,5 @@ async function podNamed(
 ): Promise<KubernetesObject> {
   const pod = await objects.find("", "pods", namespace, name);
   if (pod === undefined) throw notFound({ group: "", resource: "pod" }, name);
-  return pod.decode();
+  return pod.decodeSparsely(POD_FIELDS);
 }

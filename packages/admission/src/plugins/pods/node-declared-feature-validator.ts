@@ -64,7 +64,7 @@ export class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   }
 
   async #require(request: AdmissionRequest, name: string, needed: readonly string[]): Promise<void> {
-    const node = (await this.#objects.find("", "nodes", "", name))?.decode() as Node | undefined;
+    const node = (await this.#objects.find("", "nodes", "", name))?.decodeSparsely() as Node | undefined;
     if (node === undefined) throw deny(request, `node "${name}" not found`);
     const declared = node.status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));

@@ -31,7 +31,7 @@ export class PodResizeValidator implements AdmissionPlugin {
     const pod = request.object!;
     const name = stringIn(pod.spec, "nodeName");
     if (name === "" || semanticEqual(pod.spec, request.oldObject?.spec)) return;
-    const node = (await this.#objects.find("", "nodes", "", name))?.decode();
+    const node = (await this.#objects.find("", "nodes", "", name))?.decodeSparsely();
     if (node === undefined) throw deny(request, `node "${name}" not found`);
     const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
     if (system !== "linux") {

@@ -71,7 +71,7 @@ export class RuntimeClass implements AdmissionPlugin {
     const name = classNameOf(request);
     const found = await this.#objects.find("node.k8s.io", "runtimeclasses", "", name);
     if (found === undefined) throw deny(request, `pod rejected: RuntimeClass "${name}" not found`);
-    return found.decode();
+    return found.decodeSparsely();
   }
 }
 

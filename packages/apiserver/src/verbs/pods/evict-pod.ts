@@ -78,7 +78,7 @@ function deleteOptionsOf(eviction: KubernetesObject, name: string): ReturnType<t
 
 async function evict(eviction: Eviction, tries = 1): Promise<number> {
   const { request, pods } = eviction;
-  const pod = (await pods.get(request.namespace, request.name)).decode();
+  const pod = (await pods.get(request.namespace, request.name)).decodeSparsely();
   if (isBeyondBudgets(pod)) {
     // A pending pod may become healthy meanwhile, a terminated one can't.
     const isOver = phaseOf(pod) !== "Pending" || pod.metadata.deletionTimestamp !== undefined;

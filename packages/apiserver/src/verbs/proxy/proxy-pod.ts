@@ -20,7 +20,7 @@ const PORTS = { "": 80, http: 80, https: 443 } as const;
 export async function proxyPod(request: ResourceRequest, options: JsonObject): Promise<void> {
   const { api, namespace } = request;
   const { scheme, name, port } = proxiedName(request.name, "pod");
-  const pod = (await api.stores.store("", "pods").get(namespace, name)).decode();
+  const pod = (await api.stores.store("", "pods").get(namespace, name)).decodeSparsely();
   const [host = ""] = addressesOf(pod);
   if (!mayReach(host, api.proxying)) throw badRequest("address not allowed");
   await forwardTo(request, options, { scheme, host, port: portOf(pod, port) ?? PORTS[scheme] });

@@ -50,5 +50,5 @@ async function isPods(
 ): Promise<boolean> {
   if (stringIn(target, "namespace") !== namespace || !mayReach(host, api.proxying)) return false;
   const pod = await new ObjectLookup(api.stores).find("", "pods", namespace, stringIn(target, "name"));
-  return pod !== undefined && addressesOf(pod.decode()).includes(host);
+  return pod !== undefined && addressesOf(pod.decodeSparsely()).includes(host);
 }

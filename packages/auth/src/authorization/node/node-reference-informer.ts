@@ -7,7 +7,7 @@ import { BoundedCache, type Clock, type Log } from "@quorate/base";
 import { objectIn, stringIn } from "@quorate/object";
 import { IndexInformer, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { NodeReferences } from "./node-references.ts";
-import { referencesOfPod } from "./pod-references.ts";
+import { POD_REFERENCE_FIELDS, referencesOfPod } from "./pod-references.ts";
 import { secretsOfVolume } from "./volume-secrets.ts";
 
 const MIRROR = "kubernetes.io/config.mirror";
@@ -45,10 +45,9 @@ function placed(group: string, resource: string): Part {
 }
 
 function targetsOf(stored: StoredObject): string[] {
-  const pod = stored.decodeSparsely();
   // Safety: nodes create mirror pods themselves, and must not gain permissions through them.
-  if (pod.metadata.annotations?.[MIRROR] !== undefined) return [];
-  return referencesOfPod(pod).map((reference) =>
+  if (stored.metadataValue("annotations")?.[MIRROR] !== undefined) return [];
+  return referencesOfPod(stored.decodeSparsely(POD_REFERENCE_FIELDS)).map((reference) =>
     sharedTarget(reference.replace("/", () => `/${stored.namespace}/`)),
   );
 }

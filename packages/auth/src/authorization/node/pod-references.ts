@@ -25,6 +25,23 @@ const SECRET_OF_VOLUME: Readonly<Record<string, (source: JsonObject) => string>>
   storageos: (source) => stringIn(objectIn(source, "secretRef"), "name"),
 });
 
+const CONTAINER_FIELDS = { envFrom: true, env: { valueFrom: true } } as const;
+
+/** The field mask of all that `referencesOfPod` reads. */
+export const POD_REFERENCE_FIELDS = {
+  metadata: { name: true },
+  spec: {
+    serviceAccountName: true,
+    imagePullSecrets: true,
+    initContainers: CONTAINER_FIELDS,
+    containers: CONTAINER_FIELDS,
+    ephemeralContainers: CONTAINER_FIELDS,
+    volumes: true,
+    resourceClaims: true,
+  },
+  status: { resourceClaimStatuses: true, extendedResourceClaimStatus: true },
+} as const;
+
 /** `configmaps/name`, `secrets/name`, ...: all in the pod's namespace, each once. */
 export function referencesOfPod(pod: KubernetesObject): string[] {
   const found = new Set<string>();
