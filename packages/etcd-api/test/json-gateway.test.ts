@@ -128,3 +128,21 @@ test("a shutdown waits for a request over HTTP/1.1, and not for a watch", async 
   t.is((await post(url, "/v3/kv/range", { key: base64("a") })).status, 200);
   await Promise.all([closed, watchEnded]);
 });
+
+test("an observer that requires a leader is cancelled once there is none", async (t) => {
+  let hasLeader = true;
+  const backend = { ...(await localBackend()), hasLeader: () => hasLeader };
+  const { url } = await openSurface(t, { backend, electionTimeoutMs: 1 });
+  await post(url, "/v3/kv/put", { key: base64("e/1") });
+  const response = await fetch(`${url}/v3/election/observe`, {
+    method: "POST",
+    body: JSON.stringify({ name: base64("e") }),
+    headers: { "grpc-metadata-hasleader": "true" },
+  });
+  hasLeader = false;
+  const lines = (await response.text()).trim().split("\n");
+  t.like(
+    lines.map((line) => JSON.parse(line)),
+    [{ result: { kv: { key: base64("e/1") } } }, { error: { code: 14, message: "etcdserver: no leader" } }],
+  );
+});

@@ -115,13 +115,21 @@ export class JsonGateway {
       send: (message) => body.send(message, '{"result":', "}\n"),
       drained: () => body.drained(),
     };
-    const cut = this.#interceptor.guard(call, (error) => requests.end(error));
+    let failure: RpcError | undefined;
+    const unguard = this.#interceptor.guard(call, (error) => {
+      failure = error;
+      // A handler waits for the next request or, if it has only one, for the end of its call.
+      requests.end(error);
+      call.abort();
+    });
     try {
       await method.handler.handle(stream, call);
-    } finally {
-      cut();
-      await body.written();
+    } catch (error) {
+      failure ??= rpcErrorOf(error);
     }
+    unguard();
+    await body.written();
+    if (failure) throw failure;
     response.end();
   }
 
@@ -178,13 +186,21 @@ class HttpCall implements RpcCall {
   }
 
   get signal(): AbortSignal {
+    return this.#ensureController().signal;
+  }
+
+  abort(): void {
+    this.#ensureController().abort();
+  }
+
+  #ensureController(): AbortController {
     if (!this.#controller) {
       const controller = new AbortController();
       this.#controller = controller;
       if (this.#response.destroyed) controller.abort();
       else this.#response.on("close", () => controller.abort());
     }
-    return this.#controller.signal;
+    return this.#controller;
   }
 
   header(name: string): string | undefined {
