@@ -96,11 +96,11 @@ export class Transaction {
   }
 
   #checkPut(request: PutRequest): void {
+    const lease = request.lease ?? 0n;
+    if (lease !== 0n && !this.#store.leases.find(lease)) throw kvError("LEASE_NOT_FOUND");
     if ((request.ignoreValue || request.ignoreLease) && !this.#findLive(request.key)) {
       throw kvError("KEY_NOT_FOUND");
     }
-    const lease = request.lease ?? 0n;
-    if (lease !== 0n && !this.#store.leases.find(lease)) throw kvError("LEASE_NOT_FOUND");
     if (this.#store.isOutOfSpace && !request.ignoreValue) {
       this.#checkGrowth(request, this.#findLive(request.key));
     }

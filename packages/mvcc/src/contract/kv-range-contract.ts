@@ -126,6 +126,7 @@ export function kvRangeContract(options: KvContractOptions): void {
       t.is(await refused({ key: b("a"), value: b("1"), ignoreValue: true }), "VALUE_PROVIDED");
       t.is(await refused({ key: b("a"), value: b("1"), lease: 77n, ignoreLease: true }), "LEASE_PROVIDED");
       t.is(await refused({ key: b("a"), value: b("1"), lease: 78n }), "LEASE_NOT_FOUND");
+      t.is(await refused({ key: b("x"), value: b(""), lease: 78n, ignoreValue: true }), "LEASE_NOT_FOUND");
       t.is(await refused({ key: b(""), value: b("1") }), "EMPTY_KEY");
     }));
 
