@@ -172,3 +172,26 @@ test("anyone may ask whether auth is on", async (t) => {
   t.true((await surface.client.call("Auth/AuthStatus", {})).enabled);
   t.true((await (await as(surface, "alice")).call("Auth/AuthStatus", {})).enabled);
 });
+
+test("a range that can hold no key needs the permission for the key that it starts at", async (t) => {
+  const surface = await openSurface(t);
+  await secured(surface);
+  const alice = await as(surface, "alice");
+  const put = { request_put: { key: b("a") } };
+  for (const range_end of [b("x"), b("a")]) {
+    const outside = { key: b("x"), range_end };
+    t.deepEqual(await alice.refusal("KV/Range", outside), DENIED);
+    t.deepEqual(await alice.refusal("KV/DeleteRange", outside), DENIED);
+    t.deepEqual(await alice.refusal("KV/Txn", { compare: [outside] }), DENIED);
+    t.deepEqual(await alice.refusal("KV/Txn", { compare: [outside], success: [put] }), DENIED);
+    const nested = { request_txn: { failure: [{ request_range: outside }] } };
+    t.deepEqual(await alice.refusal("KV/Txn", { success: [put, nested] }), DENIED);
+    const watch = alice.open("Watch/Watch");
+    watch.send({ create_request: outside });
+    t.regex((await watch.next()).cancel_reason, /permission denied/);
+  }
+  const readable = { key: b("ab"), range_end: b("aa") };
+  t.is((await alice.call("KV/Range", readable)).count, 0);
+  t.deepEqual(await alice.refusal("KV/DeleteRange", readable), DENIED);
+  t.is((await alice.call("KV/Txn", { success: [put, { request_range: readable }] })).header?.revision, 2);
+});

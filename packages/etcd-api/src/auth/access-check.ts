@@ -9,10 +9,11 @@
  *
  * The API server's own writes carry no caller, so etcd's auth does not apply to them.
  */
-import type { Caller, CallOptions, CommandResponse, LeaseId, PlainCommand } from "@quorate/mvcc";
+import type { Caller, CallOptions, CommandResponse, LeaseId, PlainCommand, RequestOp } from "@quorate/mvcc";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
+import { accessOfEmptyRanges, isEmptyRange } from "./empty-ranges.ts";
 import type { TokenClaims, TokenProvider } from "./token-provider.ts";
 
 /** The caller of a call without credentials, and of every call while auth is off here. */
@@ -91,7 +92,7 @@ export class AccessCheck {
     const { auth } = this.#backend.store();
     if (!auth.enabled) return;
     const caller = this.callerOf(call);
-    auth.checkRange(caller, "read", key, rangeEnd);
+    auth.checkRange(caller, "read", key, isEmptyRange(key, rangeEnd) ? undefined : rangeEnd);
     // Compat: etcd also rejects a JWT from an auth revision that the cluster has not reached.
     if (caller.authRevision !== auth.revision) throw rpcError("AUTH_OLD_REVISION");
   }
@@ -117,6 +118,18 @@ export class AccessCheck {
       }
       generation = this.generation;
     };
+  }
+
+  /**
+   * Rejects unless the caller has the permission for the empty ranges of a write. Safety: the state machine
+   * lets some pass, and must go on doing so, or the entries of a log or a backup would replay differently.
+   */
+  async authorizeEmptyRanges(call: RpcCall, write: RequestOp): Promise<void> {
+    const needed = accessOfEmptyRanges(write);
+    if (needed.length === 0) return;
+    await this.#barrier(call);
+    const caller = this.callerOf(call);
+    for (const { type, key } of needed) this.#backend.store().auth.checkRange(caller, type, key);
   }
 
   /** Throws unless auth is off or the caller is root, by the local state: for what only reads that state. */

@@ -111,7 +111,9 @@ export class KvService {
 
   async #deleteRange(message: pb.DeleteRangeRequest, call: RpcCall) {
     const encoding = new WriteEncoding(call);
-    const response = await this.#kv.deleteRange(deleteRangeRequest(message), this.#optionsOf(call, encoding));
+    const request = deleteRangeRequest(message);
+    if (this.#access.isOn) await this.#access.authorizeEmptyRanges(call, { op: "delete-range", request });
+    const response = await this.#kv.deleteRange(request, this.#optionsOf(call, encoding));
     return encoding.encode({ op: "delete-range", response });
   }
 
@@ -120,6 +122,7 @@ export class KvService {
     const request = txnRequest(message);
     const readOnly = findReadOnlyTxn(request);
     if (!readOnly) {
+      if (this.#access.isOn) await this.#access.authorizeEmptyRanges(call, { op: "txn", request });
       const response = await this.#kv.txn(request, this.#optionsOf(call, encoding));
       return encoding.encode({ op: "txn", response });
     }

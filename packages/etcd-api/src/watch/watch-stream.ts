@@ -9,6 +9,7 @@
 
 import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
+import { isEmptyRange } from "../auth/empty-ranges.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
@@ -119,9 +120,8 @@ export class WatchStream {
 
   /** Creates a watch, or responds with a `cancel_reason`. */
   create(message: pb.WatchCreateRequest): void {
-    const refusal = this.#refusalOf(message);
-    if (refusal !== undefined) {
-      this.#refuse(refusal);
+    if (message.start_revision < 0) {
+      this.#refuse(findRpcError("COMPACTED")!.details);
       return;
     }
     const request = requestOf(message);
@@ -130,6 +130,11 @@ export class WatchStream {
       checkPermitted = this.#access.authorizeStream(this.#call, request.key, request.rangeEnd);
     } catch (error) {
       this.#refuse(authCancelReason(rpcErrorOf(error)));
+      return;
+    }
+    const refusal = this.#refusalOf(message);
+    if (refusal !== undefined) {
+      this.#refuse(refusal);
       return;
     }
     const id = message.watch_id !== 0 ? message.watch_id : this.#chooseId();
@@ -179,10 +184,7 @@ export class WatchStream {
   }
 
   #refusalOf(message: pb.WatchCreateRequest): string | undefined {
-    if (message.start_revision < 0) return findRpcError("COMPACTED")!.details;
-    const { key, range_end: end } = message;
-    const hasEnd = end.length > 1 || (end.length === 1 && end[0] !== 0);
-    if (hasEnd && Buffer.compare(end, key) <= 0) return "mvcc: watcher range is empty";
+    if (isEmptyRange(message.key, message.range_end)) return "mvcc: watcher range is empty";
     if (message.watch_id !== 0 && this.#watches.has(message.watch_id)) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
