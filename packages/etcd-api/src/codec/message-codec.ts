@@ -291,7 +291,15 @@ function readScalar(reader: protobuf.Reader, field: FieldPlan): unknown {
       const { low, high } = reader.int64() as unknown as { low: number; high: number };
       // Ids are unsigned throughout, though etcd declares some as int64: the bits are the same.
       if (field.kind === "id") return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
-      return (field.unsigned ? high >>> 0 : high) * 0x1_0000_0000 + (low >>> 0);
+      return saturated((field.unsigned ? high >>> 0 : high) * 0x1_0000_0000 + (low >>> 0));
     }
   }
+}
+
+/**
+ * The nearest safe integer. Compat: clients send the largest int64 for "no limit" and in compares. No count
+ * or revision comes near the bound, so the result is the same, and the log holds only safe integers.
+ */
+export function saturated(integer: number): number {
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(integer, Number.MAX_SAFE_INTEGER));
 }

@@ -3,7 +3,7 @@
  * as base64, 64-bit numbers as strings, enums by name; zero values are left out and unknown fields ignored.
  */
 
-import { type FieldPlan, type MessagePlan, planOf } from "../codec/message-codec.ts";
+import { type FieldPlan, type MessagePlan, planOf, saturated } from "../codec/message-codec.ts";
 import { ENUMS } from "../generated/etcd-messages.ts";
 import { GRPC, RpcError } from "../rpc/rpc-error.ts";
 
@@ -104,7 +104,7 @@ function valueFromJson(field: FieldPlan, value: unknown, where: string, depth: n
     default: {
       if (!/^-?\d{1,20}$/.test(String(value))) throw invalid(where, "must be an integer");
       const integer = BigInt(String(value));
-      return field.kind === "id" ? BigInt.asUintN(64, integer) : Number(integer);
+      return field.kind === "id" ? BigInt.asUintN(64, integer) : saturated(Number(integer));
     }
   }
 }

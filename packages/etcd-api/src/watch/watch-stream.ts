@@ -185,6 +185,10 @@ export class WatchStream {
 
   #refusalOf(message: pb.WatchCreateRequest): string | undefined {
     if (isEmptyRange(message.key, message.range_end)) return "mvcc: watcher range is empty";
+    // Deviation: a larger ID is not decoded exactly, so its client would not recognize the responses.
+    if (Math.abs(message.watch_id) >= Number.MAX_SAFE_INTEGER) {
+      return `the magnitude of a watch ID must be below ${Number.MAX_SAFE_INTEGER}`;
+    }
     if (message.watch_id !== 0 && this.#watches.has(message.watch_id)) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
