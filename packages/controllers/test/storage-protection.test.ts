@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { keysAtWork } from "@quorate/client/work-queue";
+import type { JsonObject } from "@quorate/object";
 import test from "ava";
-import { claimProtection } from "../src/protection/storage-protection.ts";
+import { attributesClassProtection, claimProtection } from "../src/protection/storage-protection.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
 
@@ -108,4 +109,48 @@ test("the deletion of a pod rechecks only its own claims", async (t) => {
   // Once or twice: the pod is marked for deletion before it is removed.
   t.true(checks - before <= 2, `${checks - before} checks`);
   t.is((await claims.list({ namespace: "default" })).items.length, 3);
+});
+
+test("an attributes class stays as long as a claim names it in any field", async (t) => {
+  const plane = await controlPlane(t);
+  const [group, resource] = ["storage.k8s.io", "volumeattributesclasses"];
+  const context = serverContext(plane.clock, "default");
+  await plane.create("", "persistentvolumeclaims", {
+    kind: "PersistentVolumeClaim",
+    apiVersion: "v1",
+    metadata: { name: "data", namespace: "default" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  });
+  const setStatus = (status: JsonObject) =>
+    plane
+      .store("", "persistentvolumeclaims")
+      .update("default", "data", (claim) => ({ ...claim!, status }), { ...context, subresource: "status" });
+  await setStatus({
+    currentVolumeAttributesClassName: "current",
+    modifyVolumeStatus: { status: "InProgress", targetVolumeAttributesClassName: "target" },
+  });
+  for (const name of ["current", "target", "unused"]) {
+    const metadata = { name, finalizers: ["kubernetes.io/vac-protection"] };
+    const fields = { driverName: "disk.example.com", parameters: { iops: "1" } };
+    await plane.create(group, resource, {
+      kind: "VolumeAttributesClass",
+      apiVersion: `${group}/v1`,
+      metadata,
+      ...fields,
+    });
+    await plane.store(group, resource).delete("", name, {}, serverContext(plane.clock, ""));
+  }
+  const protection = attributesClassProtection(plane);
+  protection.start();
+  t.teardown(() => protection.stop());
+  const leftAfter = async (name: string) => {
+    await plane.until([group, resource, "", name], (one) => one === undefined);
+    while (keysAtWork(plane.clock).length > 0) await nextTurn();
+    return (await plane.store(group, resource).list({ namespace: "" })).items.map((one) => one.name);
+  };
+  t.deepEqual(await leftAfter("unused"), ["current", "target"]);
+  await setStatus({ currentVolumeAttributesClassName: "target" });
+  t.deepEqual(await leftAfter("current"), ["target"]);
+  await plane.store("", "persistentvolumeclaims").delete("default", "data", {}, context);
+  t.deepEqual(await leftAfter("target"), []);
 });

@@ -17,9 +17,9 @@ export interface InUseProtectionOptions {
   readonly finalizer: string;
   /** Whether anything uses the object, as of now. */
   readonly isInUse: (context: ControllerContext, object: KubernetesObject) => Promise<boolean>;
-  /** Core resources whose deletion may end a use. */
+  /** Core resources whose deletion or change may end a use. */
   readonly users: readonly string[];
-  /** The `namespace/name` of each object that a user holds. Absent: its deletion may release any. */
+  /** The `namespace/name` of each object that a user holds. */
   readonly keysUsedBy?: (user: StoredObject) => readonly string[];
 }
 
@@ -65,13 +65,17 @@ export class InUseProtection implements Controller {
     const requeue = () => {
       for (const key of this.#held) queue.add(key);
     };
-    const { keysUsedBy = () => this.#held } = this.#options;
+    const { keysUsedBy = () => [] } = this.#options;
     const gone = (user: StoredObject) => {
       if (this.#held.size === 0) return;
       for (const key of keysUsedBy(user)) if (this.#held.has(key)) queue.add(key);
     };
-    const seen = (user: StoredObject) => {
-      if (this.#held.size > 0 && user.metadataValue("deletionTimestamp")) gone(user);
+    const seen = (user: StoredObject, previous?: StoredObject) => {
+      if (this.#held.size === 0) return;
+      if (user.metadataValue("deletionTimestamp")) gone(user);
+      if (previous === undefined) return;
+      const kept = keysUsedBy(user);
+      for (const key of keysUsedBy(previous)) if (this.#held.has(key) && !kept.includes(key)) queue.add(key);
     };
     const users = this.#options.users.map(
       (resource) =>

@@ -69,6 +69,17 @@ export function volumeProtection(context: ControllerContext): InUseProtection {
   });
 }
 
+const ATTRIBUTES_CLASS_FIELDS = [
+  "spec.volumeAttributesClassName",
+  "status.currentVolumeAttributesClassName",
+  "status.modifyVolumeStatus.targetVolumeAttributesClassName",
+];
+
+/** The classes that a claim or a volume wants, has, or is being changed to. */
+function attributesClassesOf(user: StoredObject): string[] {
+  return ATTRIBUTES_CLASS_FIELDS.flatMap((path) => (user.valueAt(path) as string | undefined) || []);
+}
+
 /** volumeattributesclass-protection-controller */
 export function attributesClassProtection(context: ControllerContext): InUseProtection {
   return new InUseProtection(context, {
@@ -77,10 +88,9 @@ export function attributesClassProtection(context: ControllerContext): InUseProt
     resource: "volumeattributesclasses",
     finalizer: "kubernetes.io/vac-protection",
     users: ["persistentvolumeclaims", "persistentvolumes"],
+    keysUsedBy: (user) => attributesClassesOf(user).map((name) => `/${name}`),
     isInUse: async (from, { metadata }) => {
-      const uses = (user: StoredObject) =>
-        user.valueAt("spec.volumeAttributesClassName") === metadata.name ||
-        user.valueAt("status.currentVolumeAttributesClassName") === metadata.name;
+      const uses = (user: StoredObject) => attributesClassesOf(user).includes(metadata.name!);
       return (
         (await hasAny(from, "persistentvolumeclaims", "", uses)) ||
         hasAny(from, "persistentvolumes", "", uses)
