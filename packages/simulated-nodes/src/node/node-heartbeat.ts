@@ -4,7 +4,7 @@
  */
 import { type Log, messageOf } from "@quorate/base";
 import { type ApiClient, ApiError, STRATEGIC_PATCH } from "@quorate/client";
-import { formatMicroTime, type KubernetesObject } from "@quorate/object";
+import { formatMicroTime, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import { type NodeIdentity, nodeObject, nodeStatus } from "./node-object.ts";
 
 const LEASE_SECONDS = 40;
@@ -20,7 +20,6 @@ export class NodeHeartbeat {
   readonly #log: Log;
   #timer: NodeJS.Timeout | undefined;
   #toldMs = 0;
-  #beatMs = performance.now();
   #isStopped = false;
 
   constructor(api: ApiClient, identity: NodeIdentity, log: Log) {
@@ -51,13 +50,21 @@ export class NodeHeartbeat {
   async #beat(): Promise<void> {
     try {
       await this.#renew();
-      // After an outage the node may have been marked Unknown, which only a new status undoes.
-      const wasSilent = performance.now() - this.#beatMs >= LEASE_SECONDS * 1000;
-      if (wasSilent || performance.now() - this.#toldMs >= STATUS_MS) await this.#register();
-      this.#beatMs = performance.now();
+      if (performance.now() - this.#toldMs >= STATUS_MS || (await this.#isGivenUp())) await this.#register();
     } catch (error) {
       this.#miss(error);
     }
+  }
+
+  /**
+   * Whether the node lifecycle controller has marked the node Unknown, which only a new status undoes. The
+   * node can't tell from its own heartbeats: that controller has its own grace period, and its watch may lag.
+   */
+  async #isGivenUp(): Promise<boolean> {
+    const node = await this.#find(`${NODES}/${this.#identity.name}`);
+    return objectsIn(node?.status, "conditions").some(
+      (one) => stringIn(one, "type") === "Ready" && stringIn(one, "reason") === "NodeStatusUnknown",
+    );
   }
 
   #miss(error: unknown): void {
