@@ -46,13 +46,13 @@ export class ScriptedRun implements ContainerRun {
   }
 
   stop(graceMs: number): void {
-    const { stopAfterMs } = this.#options.script();
+    const { stopAfterMs, stopExitCode } = this.#options.script();
     const stopsAtMs = performance.now() + Math.min(stopAfterMs, graceMs);
     // A shorter grace period overrides the one before.
     if (this.#stopsAtMs !== undefined && this.#stopsAtMs <= stopsAtMs) return;
     this.#stopsAtMs = stopsAtMs;
     // A container that exceeds its grace period is killed.
-    const code = stopAfterMs > graceMs ? 137 : 0;
+    const code = stopAfterMs > graceMs ? 137 : stopExitCode;
     this.#endAfter(Math.min(stopAfterMs, graceMs), code);
   }
 

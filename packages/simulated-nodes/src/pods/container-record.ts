@@ -58,6 +58,23 @@ export function containerStatusJson(record: ContainerRecord, podUid: string): Js
   };
 }
 
+/**
+ * For a pod that has shut down. Compat: a container that waits for its restart keeps its last exit; any other
+ * that has not exited counts as killed.
+ */
+export function markTerminated(record: ContainerRecord, nowMs: number): void {
+  const { state, last } = record;
+  if (state.is === "terminated") return;
+  record.isReady = false;
+  if (state.is === "waiting" && last?.is === "terminated") {
+    record.state = last;
+    record.last = undefined;
+    return;
+  }
+  const startedMs = state.is === "running" ? state.startedMs : nowMs;
+  record.state = { is: "terminated", exitCode: 137, startedMs, finishedMs: nowMs };
+}
+
 /** Restores a container's state from the status that an earlier run of this node wrote. */
 export function readContainerStatus(record: ContainerRecord, status: JsonObject): void {
   const ms = (of: JsonObject, key: string): number => Date.parse(stringIn(of, key)) || Date.now();

@@ -20,13 +20,18 @@ import { ContainerRoot } from "../containers/container-root.ts";
 import type { ContainerRun } from "../containers/container-run.ts";
 import { ProcessRun } from "../containers/process-run.ts";
 import { ScriptedRun } from "../containers/scripted-run.ts";
-import { type ContainerKind, type ContainerRecord, readContainerStatus } from "./container-record.ts";
+import {
+  type ContainerKind,
+  type ContainerRecord,
+  markTerminated,
+  readContainerStatus,
+} from "./container-record.ts";
 import { environmentOf } from "./environment.ts";
 import { EventWriter } from "./event-writer.ts";
 import { findMissingConfig } from "./missing-config.ts";
 import type { PodContext } from "./pod-context.ts";
 import { containerScript, scriptMistakes } from "./pod-script.ts";
-import { isSidecar, phaseOf, podStatus, withWrittenTimes } from "./pod-status.ts";
+import { isSidecar, isTerminal, phaseOf, podStatus, withWrittenTimes } from "./pod-status.ts";
 import { PodVolumes } from "./pod-volumes.ts";
 import { StatusWriter } from "./status-writer.ts";
 import { WakeableTimer } from "./wakeable-timer.ts";
@@ -205,8 +210,7 @@ export class PodRunner {
   }
 
   async #run(): Promise<void> {
-    const isOver = (): boolean => ["Succeeded", "Failed"].includes(stringIn(this.#pod.status, "phase"));
-    if (isOver()) {
+    if (isTerminal(stringIn(this.#pod.status, "phase"))) {
       if (this.#pod.metadata.deletionTimestamp !== undefined) void this.#end();
       return;
     }
@@ -407,6 +411,10 @@ export class PodRunner {
     }
     this.#stopAll();
     await this.#ran;
+    // Compat: a deleted pod reaches a terminal phase; the Job controller waits for that.
+    if (!isTerminal(stringIn(this.#pod.status, "phase")) && !isTerminal(phaseOf(this.#pod, this.#records))) {
+      for (const record of this.#records) markTerminated(record, Date.now());
+    }
     await this.#status.write();
     const body = { gracePeriodSeconds: 0, preconditions: { uid: this.uid } };
     while (!this.#isLeaving) {

@@ -20,6 +20,8 @@ export interface ContainerScript {
   readonly exitCode: number;
   /** From the stop signal until it exits. */
   readonly stopAfterMs: number;
+  /** When the stop signal ends it. */
+  readonly stopExitCode: number;
   /** The waiting reason if it never starts, such as ImagePullBackOff; "": it starts. */
   readonly waiting: string;
   /** What it writes at its start. */
@@ -28,6 +30,7 @@ export interface ContainerScript {
 
 /** The default run time of init containers, and of containers in pods that run to completion. */
 const SHORT_RUN_MS = 1_000;
+const SIGTERM_EXIT_CODE = 143;
 
 const DURATION = "a duration such as 5s";
 const isDuration = (value: string) => !Number.isNaN(parseDuration(value));
@@ -85,6 +88,8 @@ export function containerScript(pod: KubernetesObject, container: string): Conta
         : (time("run-for") ?? (endsByItself ? SHORT_RUN_MS : undefined)),
     exitCode: /^\d{1,3}$/.test(annotation("exit-code") ?? "") ? Number(annotation("exit-code")) : 0,
     stopAfterMs: time("stop-after") ?? 0,
+    // A server shuts down cleanly; a task that is interrupted must not count as done.
+    stopExitCode: endsByItself ? SIGTERM_EXIT_CODE : 0,
     waiting: annotation("waiting") ?? "",
     log: annotation("log") ?? "",
   };

@@ -24,12 +24,17 @@ export function phaseOf(pod: KubernetesObject, records: readonly ContainerRecord
   );
   if (failedInit) return "Failed";
   const main = of("main");
-  if (!areInitialized(pod, records) || main.some(isFresh)) return "Pending";
   const ended = main.map(({ state }) => (state.is === "terminated" ? state.exitCode : undefined));
-  if (policy === "Always" && pod.metadata.deletionTimestamp === undefined) return "Running";
-  if (ended.includes(undefined)) return "Running";
-  if (ended.every((code) => code === 0)) return "Succeeded";
-  return policy === "OnFailure" && pod.metadata.deletionTimestamp === undefined ? "Running" : "Failed";
+  const outcome = ended.every((code) => code === 0) ? "Succeeded" : "Failed";
+  if (pod.metadata.deletionTimestamp !== undefined && !ended.includes(undefined)) return outcome;
+  if (!areInitialized(pod, records) || main.some(isFresh)) return "Pending";
+  if (policy === "Always" || ended.includes(undefined)) return "Running";
+  return policy === "OnFailure" && outcome === "Failed" ? "Running" : outcome;
+}
+
+/** Whether a pod in this phase never runs again. */
+export function isTerminal(phase: string): boolean {
+  return phase === "Succeeded" || phase === "Failed";
 }
 
 /** Whether the container has never started. */
@@ -62,7 +67,7 @@ export function podStatus(
   nowMs: number,
 ): JsonObject {
   const phase = phaseOf(pod, records);
-  const isOver = phase === "Succeeded" || phase === "Failed";
+  const isOver = isTerminal(phase);
   const unready = records
     .filter(({ kind, name, isReady }) => (kind === "main" || isSidecar(pod, name)) && !isReady)
     .map(({ name }) => name);

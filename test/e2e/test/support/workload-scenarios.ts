@@ -178,6 +178,29 @@ export const SCENARIOS: Readonly<Record<string, (s: Stage) => Promise<void>>> = 
     await s.patch("jobs/a", { spec: { parallelism: 0 } });
     await s.expect(summary, [0, 3, "0-2"]);
   },
+  "a deleted pod reaches a terminal phase, and an interrupted task has failed": async (s) => {
+    const create = (name: string, spec: object, annotations: object) =>
+      s.create("pods", name, { spec: pod(spec) }, { annotations, finalizers: ["example.com/keep"] });
+    await create("crashing", {}, { "node.quorate/run-for": "10ms", "node.quorate/exit-code": "3" });
+    await create("init", { initContainers: [container({ name: "i" })] }, { "node.quorate/run-for": "1h" });
+    await create("server", {}, {});
+    await create("task", { restartPolicy: "Never" }, { "node.quorate/run-for": "1h" });
+    await create("unpulled", {}, { "node.quorate/waiting": "ImagePullBackOff" });
+    const summary = async () =>
+      (await s.list("pods")).map(({ status }) => {
+        const [{ state }] = status.initContainerStatuses ?? status.containerStatuses;
+        return `${status.phase} ${state.waiting?.reason ?? state.terminated?.exitCode ?? "running"}`;
+      });
+    await s.expect(summary, [
+      "Running CrashLoopBackOff",
+      "Pending running",
+      "Running running",
+      "Running running",
+      "Pending ImagePullBackOff",
+    ]);
+    await s.delete("pods");
+    await s.expect(summary, ["Failed 3", "Failed 143", "Succeeded 0", "Failed 143", "Failed 137"]);
+  },
   "a Job that another controller manages is left alone": async (s) => {
     const spec = { template: template({ restartPolicy: "Never" }, QUICK) };
     await s.create("jobs", "a", { spec: { ...spec, managedBy: "example.com/other" } });
