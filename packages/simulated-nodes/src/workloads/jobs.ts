@@ -14,27 +14,52 @@ import {
 import { inBatches } from "./in-batches.ts";
 import { failureAction, hasTooManyRestarts } from "./job-failures.ts";
 import { completedIndexes, formatIndexes, freeIndexes, indexedPod, indexOf } from "./job-indexes.ts";
-import { hasCondition, keyOf, type ObjectCache } from "./object-cache.ts";
+import { controllerUid, hasCondition, keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
 import { byDeletionOrder, isActive, isReady, podOf } from "./pods-of-template.ts";
 
 /** The `managedBy` of Jobs that this controller runs. */
 const MANAGERS = ["", "kubernetes.io/job-controller"];
+const TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
 const BACK_OFF_LIMIT = 6;
 /** The backoff after a failure, doubled each time. */
 const FIRST_PAUSE_MS = 10_000;
 const PAUSE_MS_MAX = 600_000;
 
 /** The controller; it runs until it is stopped. */
-export function jobController(jobs: ObjectCache, pods: ObjectCache, log: Log): OwnerController {
-  return new OwnerController({
-    name: "job-controller",
-    kind: "Job",
-    log,
-    owners: jobs,
-    owned: [pods],
-    sync: (job) => sync(job, jobs, pods),
-  });
+export function jobController(jobs: ObjectCache, pods: ObjectCache, log: Log): { stop(): Promise<void> } {
+  const shared = { name: "job-controller", log };
+  const controllers = [
+    new OwnerController({
+      ...shared,
+      kind: "Job",
+      owners: jobs,
+      owned: [pods],
+      sync: (job) => sync(job, jobs, pods),
+    }),
+    new OwnerController({
+      ...shared,
+      kind: "Pod",
+      owners: pods,
+      owned: [],
+      syncsDeleted: true,
+      sync: (pod) => releaseTracked(pod, jobs, pods),
+    }),
+  ];
+  return { stop: async () => void (await Promise.all(controllers.map((one) => one.stop()))) };
+}
+
+/** A kube-controller-manager that ran earlier may have left its finalizer, which nobody else removes. */
+async function releaseTracked(
+  pod: KubernetesObject,
+  jobs: ObjectCache,
+  pods: ObjectCache,
+): Promise<undefined> {
+  const { deletionTimestamp, finalizers = [], resourceVersion } = pod.metadata;
+  if (deletionTimestamp === undefined || !finalizers.includes(TRACKING_FINALIZER)) return;
+  if (!MANAGERS.includes(stringIn(jobs.findByUid(controllerUid(pod))?.spec, "managedBy"))) return;
+  const kept = finalizers.filter((one) => one !== TRACKING_FINALIZER);
+  await pods.patch(pod, { metadata: { resourceVersion, finalizers: kept } });
 }
 
 /** Why a Job ends. */

@@ -201,6 +201,11 @@ export const SCENARIOS: Readonly<Record<string, (s: Stage) => Promise<void>>> = 
     await s.delete("pods");
     await s.expect(summary, ["Failed 3", "Failed 143", "Succeeded 0", "Failed 143", "Failed 137"]);
   },
+  "a pod that a Job no longer tracks can be deleted": async (s) => {
+    await s.create("pods", "a", { spec: pod() }, { finalizers: ["batch.kubernetes.io/job-tracking"] });
+    await s.delete("pods/a");
+    await s.expect(() => s.list("pods"), []);
+  },
   "a Job that another controller manages is left alone": async (s) => {
     const spec = { template: template({ restartPolicy: "Never" }, QUICK) };
     await s.create("jobs", "a", { spec: { ...spec, managedBy: "example.com/other" } });
