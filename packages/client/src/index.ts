@@ -2,4 +2,4 @@
 export { ApiClient, type ApiClientOptions, type ApiEndpoint, STRATEGIC_PATCH } from "./api-client.ts";
 export { ApiError } from "./api-error.ts";
 export { readPages } from "./pages.ts";
-export { linesOf, Reflector } from "./reflector.ts";
+export { linesOf, Reflector, type ReflectorHandlers } from "./reflector.ts";

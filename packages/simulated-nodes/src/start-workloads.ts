@@ -3,8 +3,8 @@
  * kube-scheduler. Like those they are API clients, so admission, quotas and policies apply to them. They
  * share their caches, and each writes under its own name.
  */
-import { type Log, lookupTable, messageOf } from "@quorate/base";
-import type { ApiClient, ApiEndpoint } from "@quorate/client";
+import { type Log, lookupTable, messageOf, SystemClock } from "@quorate/base";
+import { type ApiClient, type ApiEndpoint, Reflector } from "@quorate/client";
 import { openApiClient } from "./open-api-client.ts";
 import { autoscalerController } from "./workloads/autoscalers.ts";
 import { cronJobController } from "./workloads/cron-jobs.ts";
@@ -20,6 +20,7 @@ import { PodScheduler } from "./workloads/pod-scheduler.ts";
 import { replicaSetController } from "./workloads/replica-sets.ts";
 import { statefulSetController } from "./workloads/stateful-sets.ts";
 import { ensureDefaultClass, externalProvisioner, VolumeBinder } from "./workloads/volume-binder.ts";
+import { watchLeaseHolder } from "./workloads/watch-lease-holder.ts";
 
 const PREFIXES = {
   pods: "/api/v1",
@@ -46,7 +47,9 @@ const PREFIXES = {
 
 /** The shared cache of a resource, writing as one controller. */
 type Caches = (resource: keyof typeof PREFIXES) => ObjectCache;
-type Start = (of: Caches, log: Log, api: ApiClient) => { stop(): Promise<void> };
+type Start = (of: Caches, log: Log, api: ApiClient) => Running;
+/** By the name that each writes under. */
+type Controllers = Readonly<Record<string, Start>>;
 
 const SCALABLE = [
   ["ReplicaSet", "replicasets"],
@@ -56,7 +59,7 @@ const SCALABLE = [
 ] as const;
 
 /** What kube-controller-manager and kube-scheduler do, by their names for it. */
-const CONTROLLERS: Readonly<Record<string, Start>> = lookupTable<Start>({
+const CONTROLLERS: Controllers = lookupTable<Start>({
   "node-lifecycle-controller": (of, log) => new NodeLifecycleController(of("nodes"), of("leases"), log),
   "default-scheduler": (of, log, api) => {
     const [claims, namespaces] = [of("persistentvolumeclaims"), of("namespaces")];
@@ -97,11 +100,25 @@ const CONTROLLERS: Readonly<Record<string, Start>> = lookupTable<Start>({
 });
 
 /** What a cloud provider and a storage driver add to a kube-controller-manager. */
-const INFRASTRUCTURE: Readonly<Record<string, Start>> = lookupTable<Start>({
+const INFRASTRUCTURE: Controllers = lookupTable<Start>({
   "service-lb-controller": CONTROLLERS["service-lb-controller"]!,
   "volume-provisioner": (of, log) =>
     externalProvisioner(of("persistentvolumeclaims"), of("persistentvolumes"), of("storageclasses"), log),
 });
+
+/** Beside a kube-controller-manager that the user runs. The scheduler follows kube-scheduler's own Lease. */
+const BESIDE_MANAGER: Controllers = lookupTable<Start>({
+  ...INFRASTRUCTURE,
+  "default-scheduler": CONTROLLERS["default-scheduler"]!,
+});
+
+const MANAGER_LEASE =
+  "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases" +
+  "?fieldSelector=metadata.name%3Dkube-controller-manager";
+
+interface Running {
+  stop(): Promise<void>;
+}
 
 /**
  * Run them once per cluster: they have no leader election. `ready` never rejects. With `realControllers`,
@@ -113,9 +130,55 @@ export function startWorkloads(
   { realControllers = false } = {},
 ): { ready: Promise<void>; stop(): Promise<void> } {
   const shared = openApiClient(access, "quorate-workloads");
-  const clients = [shared];
+  const start = (table: Controllers) => startControllers(table, access, shared, log);
+  const running = realControllers ? start(INFRASTRUCTURE) : followManager(shared, log, start);
+  return {
+    ready: ensureDefaultClass(shared).catch((error: unknown) => {
+      log("warn", "failed to create the default StorageClass", { why: messageOf(error) });
+    }),
+    stop: async () => {
+      await running.stop();
+      shared.close();
+    },
+  };
+}
+
+/**
+ * Safety: kube-controller-manager hashes templates differently. If both ran, each would replace the other's
+ * pods for ever.
+ */
+function followManager(api: ApiClient, log: Log, start: (table: Controllers) => Running): Running {
+  let running: Promise<Running | undefined> = Promise.resolve(undefined);
+  let isStopped = false;
+  const changed = (isHeld: boolean) => {
+    running = running.then(async (before) => {
+      await before?.stop();
+      if (isStopped) return undefined;
+      if (isHeld) log("info", "kube-controller-manager holds its Lease: pausing the workload controllers");
+      else if (before)
+        log("info", "kube-controller-manager no longer holds its Lease: resuming the controllers");
+      return start(isHeld ? BESIDE_MANAGER : CONTROLLERS);
+    });
+  };
+  const watch = new Reflector(
+    { api, log, path: MANAGER_LEASE },
+    watchLeaseHolder(new SystemClock(), changed),
+  );
+  return {
+    stop: async () => {
+      isStopped = true;
+      watch.stop();
+      changed(false);
+      await running;
+    },
+  };
+}
+
+/** The caches watch through `shared`. */
+function startControllers(table: Controllers, access: ApiEndpoint, shared: ApiClient, log: Log): Running {
+  const clients: ApiClient[] = [];
   const caches = new Map<string, ObjectCache>();
-  const controllers = Object.entries(realControllers ? INFRASTRUCTURE : CONTROLLERS).map(([name, start]) => {
+  const controllers = Object.entries(table).map(([name, start]) => {
     const api = openApiClient(access, name);
     clients.push(api);
     const used: ObjectCache[] = [];
@@ -129,9 +192,6 @@ export function startWorkloads(
     return start(of, log, api);
   });
   return {
-    ready: ensureDefaultClass(shared).catch((error: unknown) => {
-      log("warn", "failed to create the default StorageClass", { why: messageOf(error) });
-    }),
     stop: async () => {
       for (const cache of caches.values()) cache.stop();
       await Promise.all(controllers.map((controller) => controller.stop()));

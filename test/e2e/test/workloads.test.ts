@@ -120,3 +120,39 @@ test("a chart's missing Secret gets a Warning with the command to create it", as
     "kubectl -n default create secret generic redis --from-literal=auth=x",
   ]);
 });
+
+test("the workload controllers pause while kube-controller-manager holds its Lease", async (t) => {
+  const plane = await startControlPlane({ nodes: 1 });
+  t.teardown(() => plane.stop());
+  const s = await stageOf(t, plane, "paused");
+  const leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+  const renewTime = new Date().toISOString().replace("Z", "000Z");
+  await plane.client.request("POST", leases, {
+    metadata: { name: "kube-controller-manager" },
+    spec: { holderIdentity: "a", leaseDurationSeconds: 600, renewTime },
+  });
+  // Only the provisioner that runs beside kube-controller-manager serves a claim of another class.
+  await plane.client.request("POST", "/apis/storage.k8s.io/v1/storageclasses", {
+    metadata: { name: "other" },
+    provisioner: "example.com/other",
+  });
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const annotations = { "volume.kubernetes.io/storage-provisioner": "node.quorate/simulated" };
+  await s.create(
+    "persistentvolumeclaims",
+    "a",
+    { spec: { ...claim, storageClassName: "other" } },
+    { annotations },
+  );
+  const volumes = async () =>
+    ((await plane.client.request("GET", "/api/v1/persistentvolumes")) as { items: object[] }).items.length;
+  await s.expect(volumes, 1);
+
+  const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "c" }] } };
+  await s.create("deployments", "a", { spec: { selector: { matchLabels: { a: "b" } }, template } });
+  await s.create("pods", "bare", { spec: template.spec });
+  await s.expect(async () => (await s.get("pods/bare")).status.phase, "Running");
+  t.deepEqual(await s.list("replicasets"), []);
+  await plane.client.request("DELETE", `${leases}/kube-controller-manager`);
+  await s.expect(async () => (await s.get("deployments/a")).status.readyReplicas, 1);
+});
