@@ -10,6 +10,8 @@ export interface Row {
   count(size: { readonly nodes: number; readonly pods: number; readonly operations: number }): number;
   /** A list: it is measured in rounds, and pods change before each. */
   readonly isList?: true;
+  /** An earlier row that has to run first, measured or not. */
+  readonly needs?: string;
 }
 
 const PODS_PER_APP = 50;
@@ -51,6 +53,8 @@ export const ROWS: readonly Row[] = [
   { name: "node-status", title: "node status patch", count: share(3) },
   { name: "event", title: "event create", count: share(3) },
   { name: "get", title: "pod get", target: 10, count: share(1) },
+  { name: "token", title: "token request", count: eachPod },
+  { name: "token-get", title: "first get with a token", count: eachPod, needs: "token" },
   { name: "list-node", title: "list of one node's pods", target: 10, count: eachNode, isList: true },
   { name: "list-label", title: "list by label", target: 10, count: eachApp, isList: true },
   ...FULL_LIST_ROWS,

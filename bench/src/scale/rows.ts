@@ -56,12 +56,15 @@ async function measureSide(run: ScaleRun, target: Target): Promise<Map<Row, RowC
   if (!measuresStart) await client.run({ work: "fill", count: pods });
   await client.run({ work: "connect" });
   const costs = new Map<Row, RowCost>();
+  const isNeeded = (row: Row) =>
+    (measuresStart && POD_START_ROWS.includes(row)) ||
+    ROWS.some((other) => isWanted(other) && other.needs === row.name);
   for (const row of ROWS.slice(0, ROWS.findLastIndex(isWanted) + 1)) {
     if (isWanted(row)) {
       const cost = await measureRow(run, target, client, row);
       costs.set(row, cost);
       run.note(`${target.name}: ${row.name} ${shown(cost.cpuMsPerOperation)} ms`);
-    } else if (measuresStart && POD_START_ROWS.includes(row)) await verified(client, row.name, pods);
+    } else if (isNeeded(row)) await verified(client, row.name, row.count(run.options));
   }
   client.close();
   await target.stop();

@@ -62,12 +62,17 @@ func (from issuer) client(number int, user string, groups ...string) *client {
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
 	cert := must(x509.CreateCertificate(rand.Reader, template, from.ca.Leaf, key.Public(), from.ca.PrivateKey))
+	return from.clientWith(number, rest.TLSClientConfig{
+		CertData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}),
+		KeyData:  pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: must(x509.MarshalECPrivateKey(key))}),
+	})
+}
+
+func (from issuer) clientWith(number int, credentials rest.TLSClientConfig) *client {
 	// A dialer of its own keeps client-go from sharing the transport.
-	config := rest.Config{Host: from.endpoints[0], Dial: new(net.Dialer).DialContext}
+	config := rest.Config{Host: from.endpoints[0], Dial: new(net.Dialer).DialContext, TLSClientConfig: credentials}
 	config.UserAgent, config.DisableCompression = "bench", true
 	config.CAData = from.caPEM
-	config.CertData = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert})
-	config.KeyData = pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: must(x509.MarshalECPrivateKey(key))})
 	count := len(from.endpoints)
 	return &client{
 		http: must(rest.HTTPClientFor(&config)), endpoints: from.endpoints,
@@ -105,9 +110,9 @@ func (c *client) lost(endpoint int) {
 }
 
 type request struct {
-	method, path, contentType, accept string
-	body                              []byte
-	gzip                              bool
+	method, path, contentType, accept, token string
+	body                                     []byte
+	gzip                                     bool
 	// Statuses that are returned and are no failure.
 	tolerated []int
 	// The status that a repeated request gets when an earlier attempt took effect.
@@ -138,6 +143,9 @@ func (c *client) attempt(r request, repeated bool, read func(*http.Response) err
 	}
 	if r.body != nil {
 		sent.Header.Set("Content-Type", r.contentType)
+	}
+	if r.token != "" {
+		sent.Header.Set("Authorization", "Bearer "+r.token)
 	}
 	if r.gzip {
 		sent.Header.Set("Accept-Encoding", "gzip")

@@ -11,6 +11,7 @@ import (
 	rbac "k8s.io/api/rbac/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 )
 
@@ -42,17 +43,21 @@ type slot struct {
 	generation int
 	// It had a pod when the client connected.
 	found bool
+	// Of the pod, if this client created it, and the last token issued for it.
+	uid, token string
 }
 
 type cluster struct {
 	settings
 	issuer                       issuer
 	admin, controller, scheduler *client
-	kubelets                     []*kubelet
-	slots                        []slot
-	specs                        []core.PodSpec
-	owners                       [][]meta.OwnerReference
-	podEvents                    tally
+	// Has no certificate: it sends the tokens of pods.
+	workload  *client
+	kubelets  []*kubelet
+	slots     []slot
+	specs     []core.PodSpec
+	owners    [][]meta.OwnerReference
+	podEvents tally
 	// The watchers of pods.
 	watchers []*watcher
 	// Counts operations that choose their own pod or node, so that successive orders choose others.
@@ -66,6 +71,7 @@ func newCluster(s settings) *cluster {
 		admin:      from.client(1, "bench-admin", "system:masters"),
 		controller: from.client(0, controllerUser),
 		scheduler:  from.client(0, "system:kube-scheduler"),
+		workload:   from.clientWith(0, rest.TLSClientConfig{}),
 	}
 	for i := range c.kubelets {
 		name := fmt.Sprintf("node-%05d", i)
@@ -120,14 +126,19 @@ func (c *cluster) ensureOwners() {
 	})
 }
 
-// Creates everything but the apps' pods.
-func (c *cluster) register() {
+func (c *cluster) grant(binding, role, kind, subject string) {
 	c.admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
 		encode("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", &rbac.ClusterRoleBinding{
-			ObjectMeta: meta.ObjectMeta{Name: "bench-controller"},
-			RoleRef:    rbac.RoleRef{APIGroup: rbac.GroupName, Kind: "ClusterRole", Name: "cluster-admin"},
-			Subjects:   []rbac.Subject{{APIGroup: rbac.GroupName, Kind: "User", Name: controllerUser}},
+			ObjectMeta: meta.ObjectMeta{Name: binding},
+			RoleRef:    rbac.RoleRef{APIGroup: rbac.GroupName, Kind: "ClusterRole", Name: role},
+			Subjects:   []rbac.Subject{{APIGroup: rbac.GroupName, Kind: kind, Name: subject}},
 		}))
+}
+
+// Creates everything but the apps' pods.
+func (c *cluster) register() {
+	c.grant("bench-controller", "cluster-admin", "User", controllerUser)
+	c.grant("bench-workloads", "system:aggregate-to-view", "Group", "system:serviceaccounts")
 	c.createNamespace(agentNamespace)
 	for app := 0; app < len(c.specs); app += appsPerNamespace {
 		c.createNamespace(appNamespace(app))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	apps "k8s.io/api/apps/v1"
+	authentication "k8s.io/api/authentication/v1"
 	coordination "k8s.io/api/coordination/v1"
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -171,6 +172,13 @@ func leaseBody(k *kubelet) []byte {
 			HolderIdentity: &k.name, LeaseDurationSeconds: ptr.To[int32](40), RenewTime: ptr.To(meta.NowMicro()),
 		},
 	})
+}
+
+func tokenRequestBody(pod, uid string) []byte {
+	return encode("authentication.k8s.io/v1", "TokenRequest", &authentication.TokenRequest{Spec: authentication.TokenRequestSpec{
+		ExpirationSeconds: ptr.To[int64](3607),
+		BoundObjectRef:    &authentication.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: pod, UID: types.UID(uid)},
+	}})
 }
 
 func eventBody(namespace, pod, node string) []byte {

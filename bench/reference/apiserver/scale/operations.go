@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	authentication "k8s.io/api/authentication/v1"
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -40,7 +41,9 @@ func (c *cluster) expect(pod int, forAll, forKubelet string) {
 
 func (c *cluster) postPod(pod int, node string) {
 	app := pod / podsPerApp
-	c.controller.create(in(appNamespace(app))+"pods", podBody(c.podName(pod), appName(app), node, c.specs[app], c.owners[app]))
+	body := podBody(c.podName(pod), appName(app), node, c.specs[app], c.owners[app])
+	// A repeated request that had taken effect gets a Status, which has no UID.
+	c.slots[pod].uid = string(field(metadataOf(c.controller.create(in(appNamespace(app))+"pods", body)), uidField))
 }
 
 func (c *cluster) createPod(pod int) {
@@ -84,6 +87,21 @@ func (c *cluster) deletePod(pod int) {
 func (c *cluster) writeEvent(pod int) {
 	k, namespace := c.kubeletOf(pod), appNamespace(pod/podsPerApp)
 	k.create(in(namespace)+"events", eventBody(namespace, c.podName(pod), k.name))
+}
+
+// As a kubelet does when a pod starts, and every 48 minutes from then on.
+func (c *cluster) requestToken(pod int) {
+	path := in(appNamespace(pod/podsPerApp)) + "serviceaccounts/default/token"
+	var issued authentication.TokenRequest
+	check(issued.Unmarshal(messageOf(c.kubeletOf(pod).create(path, tokenRequestBody(c.podName(pod), c.slots[pod].uid)))))
+	c.slots[pod].token = issued.Status.Token
+}
+
+// A pod reads its ConfigMap with its token.
+func (c *cluster) getAsPod(pod int) {
+	app := pod / podsPerApp
+	path := in(appNamespace(app)) + "configmaps/" + appMounts(app)[0]
+	c.workload.do(request{method: "GET", path: path, token: c.slots[pod].token})
 }
 
 func (k *kubelet) readLease() {
@@ -180,6 +198,8 @@ func (c *cluster) operation(work string) (func(int), int) {
 		"bind":        c.bindPod,
 		"status":      c.runPod,
 		"delete":      c.deletePod,
+		"token":       c.requestToken,
+		"token-get":   c.getAsPod,
 		"change":      func(int) { c.patchStatus(c.nextPod(), conditionPatch("lastProbeTime")) },
 		"event":       func(i int) { c.writeEvent(i % c.Pods) },
 		"lease":       func(i int) { c.kubelets[i%c.Nodes].renewLease() },
