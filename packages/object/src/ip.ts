@@ -7,6 +7,8 @@
 
 const V4_PARTS = 4;
 const V6_BYTES = 16;
+const DOT = 0x2e;
+const ZERO = 0x30;
 
 /** An address as it is written. */
 interface ReadAddress {
@@ -20,23 +22,37 @@ interface ReadAddress {
 function readAddress(text: string): ReadAddress | undefined {
   const found = text.includes(":") ? readV6(text) : readV4(text);
   if (!found) return undefined;
-  const { bytes } = found;
+  const { bytes, hasLeadingZeros } = found;
   const isMapped =
     bytes.length === V6_BYTES &&
     bytes[10] === 255 &&
     bytes[11] === 255 &&
     bytes.slice(0, 10).every((byte) => byte === 0);
-  return { ...found, isMapped };
+  return { bytes, hasLeadingZeros, isMapped };
 }
 
 type Digits = Omit<ReadAddress, "isMapped">;
 
+/** Character by character: every update of an EndpointSlice checks up to 1,000 addresses. */
 function readV4(text: string): Digits | undefined {
-  const parts = text.split(".");
-  if (parts.length !== V4_PARTS || !parts.every((part) => /^\d+$/.test(part))) return undefined;
-  const bytes = parts.map(Number);
-  if (bytes.some((byte) => byte > 255)) return undefined;
-  return { bytes, hasLeadingZeros: parts.some((part) => part.length > 1 && part.startsWith("0")) };
+  const bytes: number[] = [];
+  let hasLeadingZeros = false;
+  let value = 0;
+  let digits = 0;
+  for (let at = 0; at <= text.length; at++) {
+    const code = at < text.length ? text.charCodeAt(at) : DOT;
+    if (code >= ZERO && code <= ZERO + 9) {
+      hasLeadingZeros ||= digits > 0 && value === 0;
+      digits++;
+      value = value * 10 + code - ZERO;
+      if (value > 255) return undefined;
+    } else {
+      if (code !== DOT || digits === 0 || bytes.push(value) > V4_PARTS) return undefined;
+      value = 0;
+      digits = 0;
+    }
+  }
+  return bytes.length === V4_PARTS ? { bytes, hasLeadingZeros } : undefined;
 }
 
 function readV6(text: string): Digits | undefined {
@@ -136,7 +152,7 @@ export function checkCanonicalIp(text: string): string[] {
 /** Warnings about an accepted address, prefixed with `field`. */
 export function ipWarnings(field: string, text: string): string[] {
   const address = readAddress(text);
-  if (!address) return [];
+  if (!address || (address.bytes.length === V4_PARTS && !address.hasLeadingZeros)) return [];
   const canonical = addressText(plainBytes(address));
   if (address.hasLeadingZeros || address.isMapped) {
     return [`${field}: non-standard IP address "${text}" is invalid: use "${canonical}"`];
