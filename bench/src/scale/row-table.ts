@@ -52,6 +52,7 @@ export const ROWS: readonly Row[] = [
   { name: "lease", title: "lease renewal", target: 6, count: share(1) },
   { name: "node-status", title: "node status patch", count: share(3) },
   { name: "event", title: "event create", count: share(3) },
+  { name: "service", title: "Service change, to all nodes", count: share(40) },
   { name: "get", title: "pod get", target: 10, count: share(1) },
   { name: "token", title: "token request", count: eachPod },
   { name: "token-get", title: "first get with a token", count: eachPod, needs: "token" },

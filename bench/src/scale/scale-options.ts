@@ -24,12 +24,13 @@ export const HELP = `npm run scale -- [rows|envelope|storm|churn] [options]
 rows:
   --only ROWS         of ${ROWS.map(({ name }) => name).join(",")}
   --without-peer      Quorate alone
-  --operations N      lease renewals and gets; a third as many Events and node patches
-                      (default: --pods, at most 10000)
+  --operations N      lease renewals and gets; a third as many Events and node patches,
+                      a fortieth as many Service changes (default: --pods, at most 10000)
   --rounds N          measurements of each list row (default 3)
 
 envelope, storm, churn:
   --rate N            pod changes a second (default 100)
+  --service-rate N    Service changes a second, which every node watches (default: none)
   --seconds N         steady load (envelope 120, storm 45), or one interval of churn (60)
   --list-seconds N    time between full lists (default 30; not in storm)
   --lists ROWS        the full lists, which take turns (default list-gzip,list; not in storm)
@@ -37,7 +38,7 @@ envelope, storm, churn:
   --minutes N         of churn (default 60)
 `;
 
-const STEADY_FLAGS = ["rate", "seconds", "data"];
+const STEADY_FLAGS = ["rate", "service-rate", "seconds", "data"];
 const COMMANDS = {
   rows: {
     nodes: 500,
@@ -63,7 +64,7 @@ const COMMANDS = {
 const TEXT = { type: "string" } as const;
 const FLAGS = {
   ...{ nodes: TEXT, pods: TEXT, clients: TEXT, json: TEXT, client: TEXT, profile: TEXT, "profile-dir": TEXT },
-  ...{ only: TEXT, operations: TEXT, rounds: TEXT },
+  ...{ only: TEXT, operations: TEXT, rounds: TEXT, "service-rate": TEXT },
   ...{ rate: TEXT, seconds: TEXT, "list-seconds": TEXT, lists: TEXT, data: TEXT, minutes: TEXT },
   "member-arg": { type: "string", multiple: true },
   "without-peer": { type: "boolean" },
@@ -123,6 +124,7 @@ export function parseScaleOptions(args: string[]) {
     operations: number("operations", Math.min(pods, 10_000)),
     rounds: number("rounds", 3),
     rate: number("rate", 100),
+    serviceRate: values["service-rate"] === undefined ? 0 : number("service-rate", 0),
     seconds: number("seconds", defaults.seconds),
     listSeconds: number("list-seconds", 30),
     lists,

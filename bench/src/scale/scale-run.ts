@@ -21,6 +21,7 @@ interface Order {
   readonly count?: number;
   readonly seconds?: number;
   readonly rate?: number;
+  readonly serviceRate?: number;
   readonly listSeconds?: number;
   readonly lists?: readonly string[];
 }
@@ -152,8 +153,9 @@ export class ScaleRun {
     listSeconds = this.options.listSeconds,
     seconds = this.options.seconds,
   ): Promise<SteadyResult> {
-    const { rate, lists } = this.options;
-    return client.run({ work: "steady", seconds, rate, listSeconds, lists }) as Promise<SteadyResult>;
+    const { rate, serviceRate, lists } = this.options;
+    const order = { work: "steady", seconds, rate, serviceRate, listSeconds, lists };
+    return client.run(order) as Promise<SteadyResult>;
   }
 
   /** Runs `work`, under the profiler if --profile names it. */

@@ -23,6 +23,7 @@ const (
 	agentNamespace = "agents"
 	agentMounts    = 13
 	nodesPerPool   = 100
+	serviceName    = "agent"
 	leases         = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 	allPods        = "/api/v1/pods?"
 	controllerUser = "system:kube-controller-manager"
@@ -52,14 +53,15 @@ type cluster struct {
 	issuer                       issuer
 	admin, controller, scheduler *client
 	// Has no certificate: it sends the tokens of pods.
-	workload  *client
-	kubelets  []*kubelet
-	slots     []slot
-	specs     []core.PodSpec
-	owners    [][]meta.OwnerReference
-	podEvents tally
-	// The watchers of pods.
-	watchers []*watcher
+	workload      *client
+	kubelets      []*kubelet
+	slots         []slot
+	specs         []core.PodSpec
+	owners        [][]meta.OwnerReference
+	podEvents     tally
+	serviceEvents tally
+	// The watchers of pods, and the kubelets' of Services.
+	watchers, serviceWatchers []*watcher
 	// Counts operations that choose their own pod or node, so that successive orders choose others.
 	turn atomic.Int64
 }
@@ -185,7 +187,9 @@ func (c *cluster) repair() {
 // Starts all watches, and takes over the nodes, leases and pods that exist.
 func (c *cluster) connect() {
 	c.ensureOwners()
-	c.podEvents = tally{}
+	c.admin.create(in(agentNamespace)+"services", serviceBody(), http.StatusConflict)
+	c.podEvents, c.serviceEvents = tally{}, tally{}
+	c.serviceWatchers = make([]*watcher, c.Nodes)
 	c.watchers = make([]*watcher, allPodsWatchers+c.Nodes)
 	parallel(allPodsWatchers, 1, func(i int) {
 		c.watchers[i] = &watcher{client: c.issuer.client(0, controllerUser), path: allPods, expected: &c.podEvents}
@@ -207,10 +211,12 @@ func (c *cluster) connect() {
 		k.podEvents = tally{}
 		c.watchers[allPodsWatchers+node] = &watcher{client: k.client, path: k.ownPods(), expected: &k.podEvents}
 		c.watchers[allPodsWatchers+node].start(c.WatchTimeouts, nil)
+		const services = "/api/v1/services?fieldSelector=spec.clusterIP%21%3DNone"
+		c.serviceWatchers[node] = &watcher{client: k.client, path: services, expected: &c.serviceEvents}
+		c.serviceWatchers[node].start(c.WatchTimeouts, nil)
 		const named = "?fieldSelector=metadata.name%3D"
 		paths := []string{
 			"/api/v1/nodes" + named + k.name,
-			"/api/v1/services?fieldSelector=spec.clusterIP%21%3DNone",
 			"/apis/storage.k8s.io/v1/csidrivers?",
 			"/apis/node.k8s.io/v1/runtimeclasses?",
 		}

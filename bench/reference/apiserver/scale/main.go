@@ -31,7 +31,7 @@ type order struct {
 	Work  string
 	Count int
 	// Of the work "steady".
-	Seconds, Rate, ListSeconds int
+	Seconds, Rate, ServiceRate, ListSeconds int
 	// The full lists of a steady load, which take turns.
 	Lists []string
 }
@@ -42,7 +42,7 @@ type result struct {
 	Bytes int64 `json:"bytes"`
 	// Requests that were repeated after a 429, a 5xx or a lost connection.
 	Retries int64 `json:"retries"`
-	// Pod events that watchers received, and the watchers whose events differ from the writes.
+	// Events that watchers received, and the watchers whose events differ from the writes.
 	Events        int64    `json:"events"`
 	WrongWatchers []string `json:"wrongWatchers"`
 	*timings

@@ -174,6 +174,12 @@ func leaseBody(k *kubelet) []byte {
 	})
 }
 
+func serviceBody() []byte {
+	return encode("v1", "Service", &core.Service{ObjectMeta: meta.ObjectMeta{Name: serviceName}, Spec: core.ServiceSpec{
+		Selector: map[string]string{"app": "agent"}, Ports: []core.ServicePort{{Port: 8080}},
+	}})
+}
+
 func tokenRequestBody(pod, uid string) []byte {
 	return encode("authentication.k8s.io/v1", "TokenRequest", &authentication.TokenRequest{Spec: authentication.TokenRequestSpec{
 		ExpirationSeconds: ptr.To[int64](3607),

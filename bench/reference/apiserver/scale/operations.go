@@ -4,6 +4,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"time"
 
 	authentication "k8s.io/api/authentication/v1"
 	core "k8s.io/api/core/v1"
@@ -16,6 +17,8 @@ const (
 	asTable    = "application/json;as=Table;g=meta.k8s.io;v=v1"
 	// A prime: successive turns touch pods that lie far apart.
 	podStride = 7919
+	// Of the work "service": 25 changes a second.
+	servicePeriod = 40 * time.Millisecond
 )
 
 func (c *cluster) podName(pod int) string {
@@ -102,6 +105,13 @@ func (c *cluster) getAsPod(pod int) {
 	app := pod / podsPerApp
 	path := in(appNamespace(app)) + "configmaps/" + appMounts(app)[0]
 	c.workload.do(request{method: "GET", path: path, token: c.slots[pod].token})
+}
+
+// A change that every node gets, as its kube-proxy gets each change of an EndpointSlice.
+func (c *cluster) changeService() {
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"changed":"%d"}}}`, time.Now().UnixNano())
+	c.controller.patch(in(agentNamespace)+"services/"+serviceName, patch)
+	c.serviceEvents.add("MODIFIED", []byte(serviceName))
 }
 
 func (k *kubelet) readLease() {
@@ -191,6 +201,13 @@ func (c *cluster) operation(work string) (func(int), int) {
 	}
 	if list, known := fullLists[work]; known {
 		return func(int) { expectItems(list(c.controller), c.Pods+c.Nodes) }, 1
+	}
+	if work == "service" {
+		began := time.Now()
+		return func(i int) {
+			time.Sleep(time.Until(began.Add(time.Duration(i) * servicePeriod)))
+			c.changeService()
+		}, 1
 	}
 	do, known := map[string]func(int){
 		"fill":        c.fillPod,

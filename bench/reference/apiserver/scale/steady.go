@@ -64,6 +64,9 @@ func (c *cluster) steady(o order) *timings {
 	every(leasePeriod/nodes, func(i int) { t.measure(&t.Leases, c.kubelets[i%c.Nodes].renewLease) })
 	every(nodeStatusPeriod/nodes, func(i int) { t.measure(&t.Writes, c.kubelets[i%c.Nodes].reportStatus) })
 	every(changesPerReplacement*time.Second/time.Duration(o.Rate), func(int) { c.replacePod(t) })
+	if o.ServiceRate > 0 {
+		every(time.Second/time.Duration(o.ServiceRate), func(int) { t.measure(&t.Writes, c.changeService) })
+	}
 	if o.ListSeconds > 0 {
 		every(time.Duration(o.ListSeconds)*time.Second, func(i int) {
 			t.measure(&t.Lists, func() { fullLists[o.Lists[i%len(o.Lists)]](c.controller) })

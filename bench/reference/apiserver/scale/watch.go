@@ -149,8 +149,16 @@ func (w *watcher) run(timeouts bool, initial func(name []byte), synced chan stru
 	}
 }
 
+// The watchers whose events are checked: those of Services once one has changed.
+func (c *cluster) checked() []*watcher {
+	if c.serviceEvents.count.Load() == 0 {
+		return c.watchers
+	}
+	return slices.Concat(c.watchers, c.serviceWatchers)
+}
+
 func (c *cluster) eventsReceived() (count int64) {
-	for _, w := range c.watchers {
+	for _, w := range c.checked() {
 		count += w.received.count.Load()
 	}
 	return count
@@ -158,8 +166,9 @@ func (c *cluster) eventsReceived() (count int64) {
 
 // Waits for the events of all writes so far, and describes the watchers that got other events or a fault.
 func (c *cluster) verifyWatchers() []string {
+	watchers := c.checked()
 	lacks := func(w *watcher) bool { return w.received.count.Load() < w.expected.count.Load() }
-	for seen, since := int64(-1), time.Now(); slices.ContainsFunc(c.watchers, lacks); time.Sleep(5 * time.Millisecond) {
+	for seen, since := int64(-1), time.Now(); slices.ContainsFunc(watchers, lacks); time.Sleep(5 * time.Millisecond) {
 		if now := c.eventsReceived(); now != seen {
 			seen, since = now, time.Now()
 		} else if time.Since(since) > eventPatience {
@@ -167,7 +176,7 @@ func (c *cluster) verifyWatchers() []string {
 		}
 	}
 	wrong := []string{}
-	for _, w := range c.watchers {
+	for _, w := range watchers {
 		got, wanted := w.received.count.Load(), w.expected.count.Load()
 		if fault := w.fault.Load(); fault != nil {
 			wrong = append(wrong, w.path+": "+*fault)
