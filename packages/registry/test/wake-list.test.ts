@@ -60,7 +60,7 @@ test("watchers who cost much rest eight times as long, and what comes meanwhile 
   t.deepEqual(woken, [1, 2]);
 });
 
-test("however much watchers cost, they rest for 10 ms at most", async (t) => {
+test("however much a few watchers cost, they rest for 10 ms at most", async (t) => {
   const clock = new ManualClock();
   const list = new WakeList(clock);
   const woken = watcher(list, clock, 500);
@@ -70,6 +70,26 @@ test("however much watchers cost, they rest for 10 ms at most", async (t) => {
   clock.advance(10);
   t.deepEqual(woken, [1, 2]);
 });
+
+for (const [watchers, costMs, pauseMs] of [
+  [4_096, 1 / 32, 256],
+  [1_000, 1, 100],
+  [10_000, 1, 500],
+] as const) {
+  test(`after a fan-out to ${watchers} watchers at ${costMs} ms each, events gather for ${pauseMs} ms`, async (t) => {
+    const clock = new ManualClock();
+    const list = new WakeList(clock);
+    const all = Array.from({ length: watchers }, () => watcher(list, clock, costMs));
+    list.wake(changeOf("ns/a"), at(1));
+    while (all.at(-1)!.length === 0) await nextTurn();
+    list.wake(changeOf("ns/a"), at(2));
+    clock.advance(pauseMs - 1);
+    await nextTurn();
+    t.deepEqual(all[0], [1]);
+    clock.advance(1);
+    t.deepEqual(all[0], [1, 2]);
+  });
+}
 
 test("who comes to wait while others are woken is woken in the next round", async (t) => {
   const clock = new ManualClock();

@@ -148,7 +148,7 @@ export class WakeList {
       setImmediate(() => this.#wakeSlice(woken, positions, { at: end, startedMs: from.startedMs }));
       return;
     }
-    this.#pace.ended(from.startedMs);
+    this.#pace.ended(from.startedMs, woken.length);
     this.#isUnderWay = this.#woken.length > 0;
     if (this.#isUnderWay) this.#pace.schedule(this.#round);
   }
