@@ -170,6 +170,13 @@ test("a delete whose precondition fails is a 409 and deletes nothing", async (t)
   t.is((await admin.get(`${CONFIG_MAPS}/kept`)).status, 200);
 });
 
+test("an empty propagationPolicy in the query is a 422 and deletes nothing", async (t) => {
+  const { admin } = t.context;
+  await admin.post(CONFIG_MAPS, configMap("owner"));
+  t.is((await admin.delete(`${CONFIG_MAPS}/owner?propagationPolicy=`)).status, 422);
+  t.is((await admin.get(`${CONFIG_MAPS}/owner`)).status, 200);
+});
+
 test("a finalizer holds a deleted object until it is taken away", async (t) => {
   const { admin } = t.context;
   const held = { ...configMap("held"), metadata: { name: "held", finalizers: ["example.com/hold"] } };

@@ -32,7 +32,6 @@ const POLICIES = ["Foreground", "Background", "Orphan"];
 export function deleteOptionsFromQuery(query: RequestQuery, hasUnsafeOption: boolean): ParsedDelete {
   if (query.text === "") return { options: {}, dryRun: false, given: {} };
   const grace = query.integer("gracePeriodSeconds");
-  const policy = query.text1("propagationPolicy");
   const named = ["uid", "resourceVersion"].filter((name) => query.has(name));
   const preconditions = Object.fromEntries(named.map((name) => [name, query.text1(name)]));
   return checked(
@@ -40,7 +39,7 @@ export function deleteOptionsFromQuery(query: RequestQuery, hasUnsafeOption: boo
       ...(named.length === 0 ? {} : { preconditions }),
       ...(grace === undefined ? {} : { gracePeriodSeconds: grace }),
       ...(query.has("orphanDependents") ? { orphanDependents: query.isTrue("orphanDependents") } : {}),
-      ...(policy === "" ? {} : { propagationPolicy: policy }),
+      ...(query.has("propagationPolicy") ? { propagationPolicy: query.text1("propagationPolicy") } : {}),
       ...(query.has(UNSAFE_OPTION) ? { [UNSAFE_OPTION]: query.isTrue(UNSAFE_OPTION) } : {}),
       dryRun: query.all("dryRun"),
     },
