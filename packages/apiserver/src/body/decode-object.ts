@@ -193,9 +193,11 @@ export function check(
   reject: (message: string, error: DecodeError) => Error,
   isApplied = false,
 ): { object: JsonObject; unknownFields: readonly string[] } {
-  keepReset(value);
+  const served = api.schema.kindOf(kind);
+  // Compat: a custom resource loses the empty list when it is decoded, and so keeps its managed fields.
+  if (served.versions === undefined) keepReset(value);
   try {
-    return api.schema.kindOf(kind).check(value, isApplied);
+    return served.check(value, isApplied);
   } catch (error) {
     if (error instanceof DecodeError) throw reject(error.message, error);
     throw error;

@@ -117,7 +117,11 @@ async function write(
     },
     context satisfies WriteContext,
   );
-  send(request, scaleOf(request, object.decode()), media);
+  const written = object.decode();
+  if (access.read(written, UNSET_REPLICAS).replicas === UNSET_REPLICAS) {
+    request.exchange.warn(`.${path.join(".")} is not in the schema of the resource, and was pruned`);
+  }
+  send(request, scaleOf(request, written, 0), media);
 }
 
 const REPLICAS_PATH = ["spec", "replicas"];

@@ -78,6 +78,9 @@ export class VersionedStore extends GenericStore {
     options: UpdateOptions = {},
   ): Promise<{ readonly object: StoredObject; readonly created: boolean }> {
     const { object, created } = await super.update(namespace, name, change, context, options);
+    // A Scale changes an object that is not decoded again, so the result is not yet pruned or defaulted.
+    if (context.subresource === "scale")
+      return { object: await this.#versions.one(object as CachedObject), created };
     return { object: await this.#versions.written(object as CachedObject), created };
   }
 
