@@ -168,3 +168,15 @@ test("who owned a part of a list or map that has become atomic owns all of it", 
     bob: { "f:spec": { "f:whole": {} } },
   });
 });
+
+test("an item that is owned without its fields, as when it was atomic, does not stop pruning", (t) => {
+  const items = [{ name: "a", protocol: "TCP" }];
+  const entry = { operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" } as const;
+  const item = { "f:items": { 'k:{"name":"a","protocol":"TCP"}': {} } };
+  const ownership: Ownership = [
+    { ...entry, manager: "ann", fieldsV1: { "f:spec": { "f:text": {} } } },
+    { ...entry, manager: "bob", fieldsV1: { "f:spec": item } },
+  ];
+  const { spec } = done(apply({ text: "a", items }, { tags: ["x"] }, "ann", ownership));
+  t.deepEqual(spec, { items, tags: ["x"] });
+});

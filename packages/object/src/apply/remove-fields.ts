@@ -45,7 +45,8 @@ function removeFrom(value: JsonValue, fields: FieldSet, { map, list }: MergeType
       }
       const kept = node === undefined ? item : removeFrom(item, node, list.element);
       if (kept !== item) isSame = false;
-      out.push(kept);
+      // An item that has lost all its fields has no key any more.
+      if (kept !== null || item === null) out.push(kept);
     }
     if (isSame) return value;
     return out.length === 0 ? null : out;
