@@ -91,6 +91,20 @@ for (const [watchers, costMs, pauseMs] of [
   });
 }
 
+test("a turn wakes 512 cheap watchers, but only 64 that have much to send", async (t) => {
+  for (const [costMs, perTurn] of [
+    [0, 512],
+    [0.02, 64],
+  ] as const) {
+    const clock = new ManualClock();
+    const list = new WakeList(clock);
+    const all = Array.from({ length: 1_000 }, () => watcher(list, clock, costMs));
+    list.wake(changeOf("ns/a"), at(1));
+    await nextTurn();
+    t.is(all.flat().length, perTurn);
+  }
+});
+
 test("who comes to wait while others are woken is woken in the next round", async (t) => {
   const clock = new ManualClock();
   const list = new WakeList(clock);

@@ -10,6 +10,12 @@ import { WakePace } from "./wake-pace.ts";
 
 /** Bound: waiters that are woken in one turn of the event loop; each writes to a socket. */
 const WOKEN_MAX = 512;
+/**
+ * Bound: a turn wakes so many waiters at a time until WAKING_MS have passed. Its output then fits in pooled
+ * buffers; new ones for thousands of connections would keep V8 collecting the whole heap.
+ */
+const WOKEN_MIN = 64;
+const WAKING_MS = 0.5;
 /** Bound: fields and labels that are read of every change. Watchers by others wait in their namespace. */
 const TERMS_MAX = 32;
 
@@ -143,9 +149,14 @@ export class WakeList {
 
   #wakeSlice(woken: readonly Waiter[], positions: readonly EventPosition[], from: Slice): void {
     const end = Math.min(from.at + WOKEN_MAX, woken.length);
-    for (let i = from.at; i < end; i++) woken[i]!.wake(positions[i]!);
-    if (end < woken.length) {
-      setImmediate(() => this.#wakeSlice(woken, positions, { at: end, startedMs: from.startedMs }));
+    const untilMs = this.#pace.now() + WAKING_MS;
+    let { at } = from;
+    while (at < end) {
+      woken[at]!.wake(positions[at]!);
+      if (++at % WOKEN_MIN === 0 && this.#pace.now() >= untilMs) break;
+    }
+    if (at < woken.length) {
+      setImmediate(() => this.#wakeSlice(woken, positions, { at, startedMs: from.startedMs }));
       return;
     }
     this.#pace.ended(from.startedMs, woken.length);
