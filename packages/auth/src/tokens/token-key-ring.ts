@@ -12,6 +12,9 @@ export interface TokenKeyTexts {
   readonly otherKeys?: readonly string[];
 }
 
+/** Loaded with the first token, and kept: each `import()` resolves its module again. */
+let jose: typeof import("jose/jws/compact/sign") | undefined;
+
 /** The keys of one cluster. */
 export class TokenKeyRing implements TokenSigner {
   readonly #reader = new TokenReader();
@@ -39,8 +42,8 @@ export class TokenKeyRing implements TokenSigner {
 
   async sign(claims: object): Promise<string> {
     const { algorithm, id, private: key } = this.#signer;
-    const { CompactSign } = await import("jose/jws/compact/sign");
-    return new CompactSign(Buffer.from(JSON.stringify(claims)))
+    jose ??= await import("jose/jws/compact/sign");
+    return new jose.CompactSign(Buffer.from(JSON.stringify(claims)))
       .setProtectedHeader({ alg: algorithm, kid: id })
       .sign(key!);
   }

@@ -15,6 +15,9 @@ export type SignedClaims =
 /** Bound: tokens whose claims are cached. */
 const CACHE_SIZE_MAX = 10_000;
 
+/** Loaded with the first token, and kept: each `import()` resolves its module again. */
+let jose: [typeof import("jose/jws/compact/verify"), typeof import("jose/errors")] | undefined;
+
 /** Verifies tokens with its keys. */
 export class TokenReader {
   #keys: ReadonlyMap<string, TokenKey> = new Map();
@@ -64,10 +67,8 @@ export class TokenReader {
     const id = keyNameOf(token);
     const named = this.#keys.get(id);
     const keys = named ? [named] : id === "" ? [...this.#keys.values()] : [];
-    const [{ compactVerify }, { JOSEError }] = await Promise.all([
-      import("jose/jws/compact/verify"),
-      import("jose/errors"),
-    ]);
+    jose ??= await Promise.all([import("jose/jws/compact/verify"), import("jose/errors")]);
+    const [{ compactVerify }, { JOSEError }] = jose;
     let error = "invalid signature, no keys found";
     for (const key of keys) {
       try {
