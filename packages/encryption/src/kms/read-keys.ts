@@ -29,8 +29,8 @@ export class ReadKeys {
   readonly #meter: EncryptionMeter;
   readonly #keys = new BoundedCache<string, Transformer>(KEYS_MAX);
   readonly #asked = new Map<string, Promise<Transformer>>();
-  /** The keys for which the plugin did not respond when it was last asked. */
-  readonly #unreachable = new BoundedCache<string, KmsUnreachable>(KEYS_MAX);
+  /** The last error for each key that is failing. */
+  readonly #errors = new BoundedCache<string, Error>(KEYS_MAX);
   readonly #failed: FailedKeys;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -46,13 +46,17 @@ export class ReadKeys {
     this.#failed = new FailedKeys(clock, recovered);
   }
 
-  /** A promise only on a cache miss. It rejects at once for a key that has timed out, until it is there. */
+  /** A promise only on a cache miss. It rejects at once for a key that has failed, until it is there. */
   find(stored: StoredKey): Transformer | Promise<Transformer> {
     const id = idOf(stored);
     const key = this.#load(id, stored);
-    // Safety: the changes of all resources wait behind a value that waits for its key.
-    const failure = key instanceof Promise && this.#unreachable.get(id);
-    return failure ? Promise.reject(failure) : key;
+    // Safety: the changes of all resources wait behind a value that waits for its key. An error may take as
+    // long as a timeout: a plugin tries to reach its KMS first.
+    const error = key instanceof Promise && this.#errors.get(id);
+    if (!error) return key;
+    // The caller keeps an unreadable value even if this call succeeds, and only a retry reports a recovery.
+    this.#retryLater(id, stored);
+    return Promise.reject(error);
   }
 
   #load(id: string, stored: StoredKey): Transformer | Promise<Transformer> {
@@ -62,9 +66,8 @@ export class ReadKeys {
     if (!asked) {
       asked = this.#ask(id, stored).finally(() => this.#asked.delete(id));
       this.#asked.set(id, asked);
-      asked.catch((error: unknown) => {
-        if (error instanceof KmsUnreachable) this.#unreachable.set(id, error);
-        else this.#unreachable.delete(id);
+      asked.catch((error: Error) => {
+        this.#errors.set(id, error);
         this.#retryLater(id, stored);
       });
     }
@@ -90,7 +93,7 @@ export class ReadKeys {
 
   #keep(id: string, transformer: Transformer): void {
     this.#keys.set(id, transformer);
-    this.#unreachable.delete(id);
+    this.#errors.delete(id);
     this.#meter.keysCached(this.#name, this.#keys.size);
   }
 
