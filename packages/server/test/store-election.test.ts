@@ -18,6 +18,7 @@ async function open(t: ExecutionContext) {
   const candidate = (identity: string, through: Kv = kv) => {
     const election = new StoreElection({ kv: through, clock, log: () => {}, key: KEY, identity });
     t.teardown(() => election.stop());
+    election.start();
     return election;
   };
   const pass = async (ms: number, stepMs = 500) => {

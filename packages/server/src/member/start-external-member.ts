@@ -70,7 +70,7 @@ export async function startExternalMember(
     const leadership = openElection(options, kv, log);
     election = leadership;
     leadership.onChange(() => leaderChanged(leadership.isLeader ? options.name : undefined));
-    return serveMemberApi(options, credentials, log, {
+    const api = await serveMemberApi(options, credentials, log, {
       kv,
       overrides,
       leadership,
@@ -78,6 +78,10 @@ export async function startExternalMember(
       hasPeers: true,
       workers: shared && { socket: shared.place, signal: givenUp.signal },
     });
+    // Safety: a member that can't load its caches, as without its KMS plugin, would keep the others from
+    // running the controllers.
+    leadership.start();
+    return api;
   };
   const opening = open();
   return {

@@ -52,12 +52,15 @@ export class StoreElection implements Leadership {
   #endTimer: Timer | undefined;
   #watch: Watch | undefined;
 
-  /** Campaigns from now on, until `stop`. */
   constructor(options: StoreElectionOptions) {
     this.#options = options;
     this.#leaseMs = (options.leaseSeconds ?? LEASE_SECONDS) * 1_000;
     this.#key = Buffer.from(options.key);
-    void this.#campaign();
+  }
+
+  /** Campaigns from now on, until `stop`. */
+  start(): void {
+    if (!this.#isStopped) void this.#campaign();
   }
 
   get isLeader(): boolean {
