@@ -71,7 +71,7 @@ export class Exchange {
   auditAnnotations: Readonly<Record<string, string>> | undefined;
   /** A bug of ours ended the request: its last audit stage is Panic. */
   isPanicked = false;
-  /** Set once the last audit event is written and the response waits for it; resolves when it is sent. */
+  /** Set once the last audit event is written and the response waits for it; resolves when that is over. */
   heldResponse: Promise<void> | undefined;
 
   /** API Priority and Fairness: the request's seats; absent if it is exempt. */
@@ -146,14 +146,24 @@ export class Exchange {
     this.bytesSent = body.length;
     const sent = this.method === "HEAD" || body.length === 0 ? undefined : body;
     this.#began(status);
+    const held = this.holdForAudit();
+    if (!held) this.#sendWhole(status, headers, sent);
+    else
+      this.heldResponse = held.then(() => this.#sendWhole(status, headers, sent)).catch(() => this.abort());
+  }
+
+  /**
+   * Writes the last audit event if the end of the response has to wait for it, and resolves when that may be
+   * sent. Undefined: there is nothing to wait for.
+   */
+  holdForAudit(): Promise<void> | undefined {
     const { audit } = this;
     // A request that has timed out is still running, and its last event is not due yet.
     if (audit?.holdsResponse && this.terminatedWith !== 504 && !isLongRunning(this.info)) {
-      const kept = audit.reached(this.isPanicked ? "Panic" : "ResponseComplete");
-      this.heldResponse = Promise.resolve(kept)
-        .then(() => this.#sendWhole(status, headers, sent))
-        .catch(() => this.abort());
-    } else this.#sendWhole(status, headers, sent);
+      const stage = this.isPanicked ? "Panic" : "ResponseComplete";
+      this.heldResponse ??= Promise.resolve(audit.reached(stage)).then(() => {});
+    }
+    return this.heldResponse;
   }
 
   #sendWhole(status: number, headers: OutgoingHttpHeaders, body: Buffer | undefined): void {

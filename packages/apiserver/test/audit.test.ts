@@ -116,6 +116,30 @@ test("with a blocking webhook a write is acknowledged only after its last event"
   t.deepEqual(order, ["ResponseComplete 201", "acknowledged", "201"]);
 });
 
+for (const [what, method, accept] of [
+  ["a list", "GET", "application/json"],
+  ["a Table", "GET", "application/json;as=Table;g=meta.k8s.io;v=v1"],
+  ["the deletion of a collection", "DELETE", "application/json"],
+] as const) {
+  test(`with a blocking webhook ${what} ends only after its last event`, async (t) => {
+    const { sink, written, next } = blockingSink();
+    const rule = { level: "Metadata", verbs: ["list", "deletecollection"], omitStages: ["RequestReceived"] };
+    const { admin } = await startAudited(t, rule, sink);
+    await admin.post(CONFIG_MAPS, configMap("a"));
+    const order: string[] = [];
+    written.on("event", ({ stage }) => order.push(stage));
+    const sent = admin.request(method, CONFIG_MAPS, undefined, { accept });
+    const ended = sent.then(({ status }) => order.push(`${status}`));
+    const [, acknowledge] = await next();
+    await admin.get(`${CONFIG_MAPS}/a`);
+    order.push("acknowledged");
+    acknowledge(true);
+    await ended;
+    await admin.get(`${CONFIG_MAPS}/a`);
+    t.deepEqual(order, ["ResponseComplete", "acknowledged", "200"]);
+  });
+}
+
 test("a request whose client left before it ran is not recorded as a success", async (t) => {
   const { sink, next } = blockingSink();
   const { admin } = await startAudited(t, { level: "Metadata", verbs: ["delete"] }, sink);

@@ -66,6 +66,9 @@ async function pump(
     for (const next of chunks) {
       const chunk = next instanceof Promise ? await next : next;
       if (!isShort) await bulkLane.next(chunk.length, exchange.serial);
+      // A client that knows the length does not wait for the end of the stream.
+      const held = exchange.bytesSent + chunk.length >= length && !sink.destroyed && exchange.holdForAudit();
+      if (held) await untilReady(exchange.ticket, held);
       if (sink.destroyed) return;
       exchange.bytesSent += chunk.length;
       if (!target.write(chunk, (error) => error ?? giveBlocks([chunk]))) {
@@ -75,6 +78,8 @@ async function pump(
   } finally {
     bulkLane.ended(exchange.serial);
   }
+  const held = !sink.destroyed && exchange.holdForAudit();
+  if (held) await untilReady(exchange.ticket, held);
   if (!sink.destroyed) target.end();
 }
 
