@@ -28,6 +28,10 @@ test("one with a host name listens on all addresses, and advertises the name", (
   });
 });
 
+test("a name that etcd allows is one word for the shell", (t) => {
+  t.regex(newMemberFlags(member(4n, "rack 2", "https://10.0.0.4:2380"), [])[0]!, /^--name 'rack 2' /);
+});
+
 test("only an arbiter is started as one", (t) => {
   const added = member(4n, "m4", "https://10.0.0.4:2380");
   t.falsy(flagsOf(added).arbiter);

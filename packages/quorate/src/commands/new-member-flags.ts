@@ -23,7 +23,7 @@ export function newMemberFlags(added: AdminMember, members: readonly AdminMember
     .map((one) => (one.name === name ? { ...one, name: one.id.toString(16) } : one));
   const initial = [...others, added].flatMap((one) => one.peerUrls.map((url) => `${one.name}=${url}`));
   return [
-    `${added.isArbiter ? "--arbiter " : ""}--name ${name} --initial-cluster-state existing`,
+    `${added.isArbiter ? "--arbiter " : ""}--name ${shellWord(name)} --initial-cluster-state existing`,
     `--listen-peer-urls ${shellWord(listenUrlsOf(peerUrls).join())}`,
     `--initial-advertise-peer-urls ${shellWord(peerUrls.join())}`,
     `--initial-cluster ${shellWord(initial.join())}`,
