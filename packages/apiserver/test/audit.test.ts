@@ -92,6 +92,17 @@ test("an event has a Table or metadata as they were sent, without the objects' d
   }
 });
 
+test("an event has a Scale as the Table that was sent", async (t) => {
+  const events: string[] = [];
+  const rule = { level: "RequestResponse", verbs: ["get"] };
+  const { admin } = await startAudited(t, rule, { write: (event) => events.push(event) > 0 });
+  const path = "/api/v1/namespaces/default/replicationcontrollers";
+  const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
+  t.is((await admin.post(path, { metadata: { name: "a" }, spec: { template } })).status, 201);
+  await admin.get(`${path}/a/scale`, { accept: "application/json;as=Table;g=meta.k8s.io;v=v1" });
+  t.is(JSON.parse(events.at(-1)!).responseObject.kind, "Table");
+});
+
 /** A blocking backend: each event is emitted with the function that acknowledges it. */
 function blockingSink() {
   const written = new EventEmitter();

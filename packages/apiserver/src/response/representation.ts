@@ -171,7 +171,10 @@ export class Representation {
     media: MediaType,
   ): void {
     if (kind.kind === "Status") exchange.audit?.respondedStatus(value as unknown as Status);
-    else exchange.audit?.respondedWith(() => value as KubernetesObject);
+    else if (media.form === "Table") {
+      const json = () => this.valueBytes(exchange, kind, value, { ...media, encoding: "json" });
+      exchange.audit?.respondedWith(() => parseJson(json().toString()) as KubernetesObject);
+    } else exchange.audit?.respondedWith(() => value as KubernetesObject);
     exchange.respond(status, CONTENT_TYPES[media.encoding], this.valueBytes(exchange, kind, value, media));
   }
 
