@@ -91,10 +91,10 @@ for (const [watchers, costMs, pauseMs] of [
   });
 }
 
-test("a turn wakes 512 cheap watchers, but only 64 that have much to send", async (t) => {
+test("a turn wakes 512 cheap watchers, but only 16 that have much to send", async (t) => {
   for (const [costMs, perTurn] of [
     [0, 512],
-    [0.02, 64],
+    [0.04, 16],
   ] as const) {
     const clock = new ManualClock();
     const list = new WakeList(clock);

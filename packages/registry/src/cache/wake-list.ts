@@ -14,7 +14,7 @@ const WOKEN_MAX = 512;
  * Bound: a turn wakes so many waiters at a time until WAKING_MS have passed. Its output then fits in pooled
  * buffers; new ones for thousands of connections would keep V8 collecting the whole heap.
  */
-const WOKEN_MIN = 64;
+const WOKEN_MIN = 16;
 const WAKING_MS = 0.5;
 /** Bound: fields and labels that are read of every change. Watchers by others wait in their namespace. */
 const TERMS_MAX = 32;
