@@ -68,8 +68,9 @@ function unavailable(message: string): StatusError {
 /** Deviation: kube-apiserver returns 500 without a reason; 507 says what is wrong. */
 function insufficientStorage(): StatusError {
   const { status } = internalError(
-    "the store's space quota is used up: only deletions and changes that do not grow are accepted; " +
-      "delete objects or raise --quota-backend-bytes",
+    "the store's space quota is used up: delete objects or raise --quota-backend-bytes; " +
+      "etcd also rejects deletions that wait for a grace period or a finalizer, until its NOSPACE alarm " +
+      "is disarmed",
   );
   return new StatusError({ ...status, code: 507 });
 }
