@@ -3,7 +3,7 @@
  * deletions missed while the watch was down are replayed. During a relist the old index stays valid.
  */
 import { messageOf } from "@quorate/base";
-import { type InformerOptions, ObjectInformer } from "./object-informer.ts";
+import { type InformerOptions, ObjectInformer, type UnreadableObject } from "./object-informer.ts";
 import type { StoredObject } from "./stored-object.ts";
 
 /** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. */
@@ -33,6 +33,12 @@ export class IndexInformer {
         handlers.set(key, object, previous);
       },
       gone: (object) => this.#forget(this.#keyOf(object)),
+      unreadable: (object) => {
+        // Its last readable state stays in the index.
+        const key = this.#keyOf(object);
+        if (this.#deliveredIn.has(key)) this.#deliveredIn.set(key, this.#round);
+      },
+      goneUnreadable: (object) => this.#forget(this.#keyOf(object)),
       restarted: () => this.#beginRound(),
     });
     this.#follower.start();
@@ -46,6 +52,11 @@ export class IndexInformer {
   /** Delivers the cache's pending changes synchronously. */
   pull(): void {
     this.#follower.pull();
+  }
+
+  /** See ObjectInformer. */
+  whyIncomplete(matters: (object: UnreadableObject) => boolean): string | undefined {
+    return this.#follower.whyIncomplete(matters);
   }
 
   stop(): void {
@@ -72,7 +83,7 @@ export class IndexInformer {
   }
 
   /** Joined: V8 keeps a concatenation as a tree of strings, which every full garbage collection walks. */
-  #keyOf({ namespace, name }: StoredObject): string {
+  #keyOf({ namespace, name }: UnreadableObject): string {
     return [this.#handlers.keyPrefix ?? "", namespace, "/", name].join("");
   }
 }

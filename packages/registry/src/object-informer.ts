@@ -9,12 +9,19 @@ import type { ObjectWatch, ResourceStore, WatchEvent } from "./resource-store.ts
 import type { StoredObject } from "./stored-object.ts";
 import { afterTimeSlice } from "./time-slice.ts";
 
+/** All that is known of an object that can't be read. */
+export type UnreadableObject = Pick<StoredObject, "namespace" | "name">;
+
 /** Called in the order of the changes, within one turn for a batch. One that throws causes a relist. */
 export interface InformerHandlers {
   /** An object was added or updated; `previous` is what was delivered of it last, if that is known. */
   readonly seen: (object: StoredObject, previous?: StoredObject) => void;
   /** An object was deleted; `object` is its last state. */
   readonly gone?: (object: StoredObject) => void;
+  /** An object exists but can't be read; `previous` is its state before, if that was delivered. */
+  readonly unreadable?: (object: UnreadableObject, previous?: StoredObject) => void;
+  /** An unreadable object was deleted, or has become readable and is not selected. */
+  readonly goneUnreadable?: (object: UnreadableObject) => void;
   /** A list begins: all objects are delivered. `isRelist` is false for the informer's first one. */
   readonly restarted?: (isRelist: boolean) => void;
 }
@@ -28,8 +35,9 @@ export interface InformerOptions {
   readonly log: Log;
   readonly fieldSelector?: FieldSelector;
   /**
-   * Skips unreadable objects: they are logged and count as absent, and nothing waits for a resource whose
-   * watch keeps failing. Not for callers that need every object, such as authorization and admission.
+   * Goes on past unreadable objects, which are logged, and nothing waits for a resource whose watch keeps
+   * failing. Safety: a caller that acts on an object's absence must ask `whyIncomplete` first. Not for
+   * callers that need every object, such as authorization and admission.
    */
   readonly skipsUnreadable?: boolean;
   /** See WatchOptions. */
@@ -74,6 +82,8 @@ export class ObjectInformer {
   #waiting: (() => void)[] = [];
   /** Counts starts, so that work left over from before a stop is ignored. */
   #run = 0;
+  /** By `namespace/name`. Bound: the objects in the cache. */
+  readonly #unreadable = new Map<string, UnreadableObject>();
 
   constructor(options: InformerOptions, handlers: InformerHandlers) {
     this.#options = options;
@@ -129,6 +139,17 @@ export class ObjectInformer {
     }
   }
 
+  /** Why an object that `matters` may exist without having been delivered; undefined if none can. */
+  whyIncomplete(matters: (object: UnreadableObject) => boolean): string | undefined {
+    const { resource } = this.#options.store.resource;
+    if (!this.#isCaughtUp) return `the watch of ${resource} has not synced`;
+    for (const object of this.#unreadable.values()) {
+      const { namespace, name } = object;
+      if (matters(object)) return `${resource} ${namespace && `${namespace}/`}${name} can't be read`;
+    }
+    return undefined;
+  }
+
   get #isSkipped(): boolean {
     const isFailing = this.#failures >= LASTING_FAILURES && this.#watch === undefined;
     return isFailing && this.#options.skipsUnreadable === true;
@@ -143,10 +164,7 @@ export class ObjectInformer {
   }
 
   async #open(run: number): Promise<void> {
-    const { store, findStore, fieldSelector, skipsUnreadable, asStored, log } = this.#options;
-    const { resource } = store.resource;
-    const onUnreadable = (error: unknown) =>
-      log("warn", "a controller skips an object that can't be read", { resource, why: messageOf(error) });
+    const { store, findStore, fieldSelector, skipsUnreadable, asStored } = this.#options;
     this.#isOpening = true;
     try {
       const watch = await (findStore?.() ?? store).watch({
@@ -155,13 +173,14 @@ export class ObjectInformer {
         allowBookmarks: false,
         fieldSelector,
         asStored,
-        onUnreadable: skipsUnreadable ? onUnreadable : undefined,
+        reportsUnreadable: skipsUnreadable,
       });
       if (this.#isOver(run)) {
         watch.close();
         return;
       }
       this.#watch = watch;
+      this.#unreadable.clear();
       this.#handlers.restarted?.(this.#lists++ > 0);
       this.#pump(watch, run);
     } catch (error) {
@@ -215,15 +234,31 @@ export class ObjectInformer {
   }
 
   #deliver(events: readonly WatchEvent[], watch: ObjectWatch, run: number): boolean {
-    for (const { type, object, previous } of events) {
+    for (const event of events) {
+      const { type, object, previous } = event;
       if (type === "ERROR") {
         this.#restart(watch, run, object.json.toString("utf8"), object.valueAt("code") === 410);
         return false;
       }
-      if (type === "DELETED") this.#handlers.gone?.(object);
+      if (this.#unreadable.size > 0) this.#unreadable.delete(`${object.namespace}/${object.name}`);
+      if (event.readError) this.#deliverUnreadable(event);
+      else if (type === "DELETED") this.#handlers.gone?.(object);
       else if (type !== "BOOKMARK") this.#handlers.seen(object, previous);
     }
     return true;
+  }
+
+  #deliverUnreadable({ type, object: { namespace, name }, previous, readError }: WatchEvent): void {
+    const object = { namespace, name };
+    if (type === "DELETED") {
+      this.#handlers.goneUnreadable?.(object);
+      return;
+    }
+    const { store, log } = this.#options;
+    const { resource } = store.resource;
+    log("warn", "a controller skips an object that can't be read", { resource, why: messageOf(readError) });
+    this.#unreadable.set(`${namespace}/${name}`, object);
+    this.#handlers.unreadable?.(object, previous);
   }
 
   #restart(watch: ObjectWatch, run: number, why: string, isExpired = false): void {

@@ -128,7 +128,7 @@ export class ObjectWatcher {
       const view = { ...base.liveView(selection), limit: 0 };
       return {
         revision: view.revision,
-        initial: (await readPage(view, { ...selection, onUnreadable: options.onUnreadable })).items,
+        initial: (await readPage(view, { ...selection, reportsUnreadable: options.reportsUnreadable })).items,
       };
     }
     if (!fromNow) return { revision: Number(requested) };
@@ -149,7 +149,7 @@ export class ObjectWatcher {
       scope,
       selects: isKeyEnough ? undefined : selects,
       allowBookmarks: options.allowBookmarks,
-      onUnreadable: options.onUnreadable,
+      reportsUnreadable: options.reportsUnreadable === true,
       feedRevision: this.#feedRevision,
       bookmarkOf: this.#bookmarkOf,
       readHistory: this.#readHistory,

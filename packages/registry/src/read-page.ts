@@ -89,14 +89,13 @@ class Page {
 
   /** Scans `max` objects from a key on; true where the page is complete. */
   read(tree: ObjectTree, start: string, max: number): boolean {
-    const { end, selects, onUnreadable } = this.#selection;
+    const { end, selects, reportsUnreadable } = this.#selection;
     const items = this.#items;
     let left = max;
     tree.visit(start, end, (key, object) => {
       this.position = key;
-      if (!onUnreadable) object.requireReadable();
-      else if (!object.isReadable(onUnreadable)) return --left > 0;
-      if (!selects || selects(object)) items.push(object);
+      if (!reportsUnreadable) object.requireReadable();
+      if (!selects || object.findReadError() || selects(object)) items.push(object);
       this.#isFull = this.#limit > 0 && items.length === this.#limit;
       return !this.#isFull && --left > 0;
     });

@@ -57,10 +57,10 @@ export interface WatchOptions extends ReadPoint {
   readonly allowBookmarks: boolean;
   readonly sendInitialEvents?: boolean;
   /**
-   * Receives the reason why a stored object can't be read, which then counts as absent. Without it such an
-   * object ends the watch with an ERROR event, as it does for clients.
+   * An object that can't be read comes as an event with `readError`, whatever the selectors. Without this it
+   * ends the watch with an ERROR event, as it does for clients. Custom resources need `asStored` with it.
    */
-  readonly onUnreadable?: ((error: unknown) => void) | undefined;
+  readonly reportsUnreadable?: boolean | undefined;
 }
 
 /** The types of watch events on the wire. */
@@ -71,6 +71,8 @@ export type WatchEventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ER
  * `form` (version and media type) and shared by every watcher.
  */
 export interface WatchEvent {
+  /** Why `object` can't be read; only its namespace and name may be used. See `reportsUnreadable`. */
+  readonly readError?: unknown;
   readonly type: WatchEventType;
   readonly revision: number;
   readonly object: StoredObject;

@@ -31,8 +31,8 @@ export interface Selection {
   readonly term?: IndexTerm | undefined;
   /** Whether the client gave a selector: such lists have no remainingItemCount. */
   readonly hasSelector: boolean;
-  /** See WatchOptions; absent: an object that can't be read fails the page. */
-  readonly onUnreadable?: ((error: unknown) => void) | undefined;
+  /** Objects that can't be read are selected; absent: they fail the page. */
+  readonly reportsUnreadable?: boolean | undefined;
 }
 
 /** The part of ListOptions and WatchOptions that selects. */

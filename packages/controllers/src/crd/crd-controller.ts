@@ -103,6 +103,7 @@ export class CrdController implements Controller {
         ? removeInstances(this.#context, this.#crds, object)
         : undefined;
     }
+    this.#requireNamesOfGroup(stored);
     // Most events are for CRDs that need no change.
     if (!this.#updateStatus(name, stored)) return undefined;
     await changeObject(this.#crds, clock, {
@@ -113,6 +114,14 @@ export class CrdController implements Controller {
       change: (crd) => this.#updateStatus(name, crd),
     });
     return undefined;
+  }
+
+  /** Safety: an unreadable CRD of the same group may hold the names that this one asks for. */
+  #requireNamesOfGroup({ spec, status }: KubernetesObject): void {
+    if (jsonEqual(objectIn(spec, "names"), objectIn(status, "acceptedNames"))) return;
+    const group = stringIn(spec, "group");
+    const why = this.#informer?.whyIncomplete(({ name }) => name.slice(name.indexOf(".") + 1) === group);
+    if (why) throw new Error(`its names may be taken: ${why}`);
   }
 
   /** Updates the status in place; false if unchanged. */

@@ -114,7 +114,10 @@ export class GarbageCollector implements Controller {
   async #releaseOwner(item: Item): Promise<void> {
     if (!(await this.#watch?.untilCaughtUp())) return;
     const blockers = this.#graph.blockersOf(item.uid);
-    if (blockers.length === 0) await this.#removeFinalizer(item, FOREGROUND);
+    if (blockers.length === 0) {
+      this.#waitIfIncomplete(item, this.#watch?.whyIncomplete(item.namespace));
+      await this.#removeFinalizer(item, FOREGROUND);
+    }
     for (const { key, isDeletingDependents } of blockers) if (!isDeletingDependents) this.#queue?.add(key);
   }
 
@@ -122,6 +125,8 @@ export class GarbageCollector implements Controller {
   async #orphanDependents(item: Item): Promise<void> {
     if (!(await this.#watch?.untilCaughtUp())) return;
     const dependents = this.#graph.dependentsOf(item.uid).map(({ key }) => parseGraphKey(key));
+    // Safety: asked together with the dependents, since an object may become readable during the writes.
+    const whyIncomplete = this.#watch?.whyIncomplete(item.namespace);
     let failure: PromiseRejectedResult | undefined;
     for (let at = 0; at < dependents.length; at += ORPHANS_AT_ONCE) {
       // A collector that stops does not wait for the rest.
@@ -131,7 +136,16 @@ export class GarbageCollector implements Controller {
       failure ??= results.find((result) => result.status === "rejected");
     }
     if (failure) throw failure.reason;
+    this.#waitIfIncomplete(item, whyIncomplete);
     await this.#removeFinalizer(item, ORPHAN);
+  }
+
+  /** Throws if there is a reason, so that the owner keeps its finalizer and is retried with backoff. */
+  #waitIfIncomplete({ resource, namespace, name }: Item, why: string | undefined): void {
+    if (why === undefined) return;
+    const fields = { resource, namespace, name, why };
+    this.#context.log("warn", "a deletion waits for an object that may be a dependent", fields);
+    throw new Error(why);
   }
 
   async #collect(item: Item, ownerReferences: readonly OwnerReference[]): Promise<void> {
@@ -149,7 +163,7 @@ export class GarbageCollector implements Controller {
       return;
     }
     const dependents = this.#graph.dependentsOf(item.uid);
-    if (waiting.length > 0 && dependents.length > 0) {
+    if (waiting.length > 0 && (dependents.length > 0 || this.#watch?.whyIncomplete(item.namespace))) {
       // Two objects that block each other would deadlock.
       const mayDeadlock = dependents.some((dependent) => dependent.isDeletingDependents);
       const current = mayDeadlock ? await this.#unblockOwners(item) : item;

@@ -30,6 +30,7 @@ export interface OwnerWatchOptions {
 export class OwnerWatch {
   readonly #options: OwnerWatchOptions;
   readonly #followers = new Map<string, ObjectInformer>();
+  readonly #clusterScoped = new WeakSet<ObjectInformer>();
   /** Owners in foreground deletion: key by uid. */
   readonly #waiting = new Map<string, string>();
   #generation = -1;
@@ -64,6 +65,21 @@ export class OwnerWatch {
     return false;
   }
 
+  /**
+   * Why the graph may lack a dependent of an owner in this namespace (empty: cluster-scoped); undefined if it
+   * has them all. The dependents of a namespaced owner are in its namespace.
+   */
+  whyIncomplete(namespace: string): string | undefined {
+    for (const [key, follower] of this.#followers) {
+      // The custom resources of an unreadable CRD are not watched, and may be in any namespace.
+      const isAnywhere = namespace === "" || key === CRDS;
+      if (!isAnywhere && this.#clusterScoped.has(follower)) continue;
+      const why = follower.whyIncomplete((object) => isAnywhere || object.namespace === namespace);
+      if (why) return why;
+    }
+    return undefined;
+  }
+
   /** Resources change with their CRDs; the schema is updated before any watcher is notified. */
   #watchServed(): void {
     const { schema } = this.#options.context;
@@ -84,7 +100,7 @@ export class OwnerWatch {
       this.#followers.delete(key);
       this.#removeResource(key);
     }
-    for (const [key, { group, resource, kind }] of wanted) {
+    for (const [key, { group, resource, kind, namespaced }] of wanted) {
       if (this.#followers.has(key)) continue;
       const findStore = () => stores.store(group, resource);
       const follower = new ObjectInformer(
@@ -93,6 +109,7 @@ export class OwnerWatch {
         {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object, { group, kind, namespace: object.namespace }),
+          unreadable: (_object, previous) => previous && this.#gone(key, previous),
           restarted: (isRelist) => {
             this.#watchServed();
             if (isRelist) this.#enqueueAll(key);
@@ -100,6 +117,7 @@ export class OwnerWatch {
         },
       );
       this.#followers.set(key, follower);
+      if (!namespaced) this.#clusterScoped.add(follower);
       follower.start();
     }
   }
@@ -149,7 +167,8 @@ export class OwnerWatch {
     else if (isDeletingDependents || finalizers.includes(ORPHAN) || ownerReferences.length > 0) due(key);
   }
 
-  #gone(resourceKey: string, object: StoredObject, deleted: DeletedOwner): void {
+  /** Without `deleted` it has become unreadable: its dependents are retried until it can be looked up. */
+  #gone(resourceKey: string, object: StoredObject, deleted?: DeletedOwner): void {
     if (resourceKey === CRDS) this.#watchServed();
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
@@ -159,7 +178,7 @@ export class OwnerWatch {
     if (graph.size === 0 && this.#waiting.size === 0) return;
     const uid = object.metadataValue("uid") ?? "";
     this.#waiting.delete(uid);
-    graph.markDeleted(uid, deleted);
+    if (deleted) graph.markDeleted(uid, deleted);
     for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
   }
 

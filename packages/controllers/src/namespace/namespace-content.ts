@@ -10,7 +10,7 @@ import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import type { RemoteResource, RemoteServers } from "../remote-servers.ts";
 import { storedResources } from "../stored-resources.ts";
-import { hasStatus, requireSameObject, serverContext } from "../write-as-server.ts";
+import { findServedStore, hasStatus, requireSameObject, serverContext } from "../write-as-server.ts";
 import type { ContentResult } from "./namespace-conditions.ts";
 
 /** The result of a pass, and the requeue delay in seconds (0: nothing remains). */
@@ -138,6 +138,17 @@ async function attempt(
   }
 }
 
+/** Safety: the custom resources of an unreadable CRD are not served, and would outlive their namespace. */
+async function findUnreadableCrd({ stores }: ControllerContext): Promise<string | undefined> {
+  const crds = findServedStore(stores, "apiextensions.k8s.io", "customresourcedefinitions");
+  try {
+    await crds?.list({ namespace: "", resourceVersion: "0" });
+    return undefined;
+  } catch (error) {
+    return `custom resources may remain, since the CRDs can't be listed: ${messageOf(error)}`;
+  }
+}
+
 /** One pass over a terminating namespace. `remote`: aggregated API servers that may store objects in it. */
 export async function deleteNamespaceContent(
   context: ControllerContext,
@@ -157,6 +168,7 @@ export async function deleteNamespaceContent(
     estimateSeconds: 0,
   };
   const resources = storedResources(context.schema, ["list", "delete"]).filter((one) => one.namespaced);
+  const unreadableCrd = await findUnreadableCrd(context);
   const pods = resources.find(isPods);
   if (pods) await attempt(context, pods, target, tally);
   if (tally.remaining.length === 0 && tally.errors.length === 0) {
@@ -167,5 +179,6 @@ export async function deleteNamespaceContent(
       ...(remote ? [emptyRemote(remote, target, tally)] : []),
     ]);
   }
+  if (unreadableCrd) tally.errors.push(unreadableCrd);
   return { result: tally, estimateSeconds: tally.estimateSeconds };
 }

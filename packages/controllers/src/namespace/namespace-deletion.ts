@@ -69,6 +69,7 @@ export class NamespaceDeletion implements Controller {
           else void settleMs().then((ms) => queue.addAfter(object.name, ms));
         },
         gone: (object) => this.#attempts.delete(object.name),
+        goneUnreadable: (object) => this.#attempts.delete(object.name),
       },
     );
     this.#follower.start();

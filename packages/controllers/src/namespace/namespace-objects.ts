@@ -70,6 +70,7 @@ export class NamespaceObjects implements Controller {
         {
           seen: (object) => this.#options.reconcile && queue.add(object.namespace),
           gone: (object) => queue.add(object.namespace),
+          goneUnreadable: (object) => queue.add(object.namespace),
         },
       ),
     ];

@@ -48,6 +48,7 @@ export class PolicyStatus implements Controller {
       {
         seen: (object) => this.#seen(object, queue),
         gone: ({ name }) => void this.#changedAt.delete(name),
+        goneUnreadable: ({ name }) => void this.#changedAt.delete(name),
       },
     );
     this.#follower.start();

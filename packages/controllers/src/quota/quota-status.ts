@@ -128,6 +128,7 @@ export class QuotaStatus implements Controller {
       {
         seen: (object, previous) => this.#changed(resource, object, previous),
         gone: (object) => this.#changed(resource, undefined, object),
+        goneUnreadable: () => this.#recount(resource),
         restarted: (isRelist) => {
           if (isRelist) this.#recount(resource);
         },

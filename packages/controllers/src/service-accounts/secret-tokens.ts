@@ -27,6 +27,8 @@ export interface SecretTokensOptions extends RootCa {
   }) => Promise<string>;
 }
 
+type Named = Pick<StoredObject, "namespace" | "name">;
+
 const TYPE = "kubernetes.io/service-account-token";
 const ACCOUNT_NAME = "kubernetes.io/service-account.name";
 const ACCOUNT_UID = "kubernetes.io/service-account.uid";
@@ -62,7 +64,8 @@ export class SecretTokens implements Controller {
         log("warn", "failed to fill a service account token Secret, retrying", { secret, why }),
     });
     this.#queue = queue;
-    const add = ({ namespace, name }: StoredObject): void => queue.add(`${namespace}/${name}`);
+    const add = ({ namespace, name }: Named): void => queue.add(`${namespace}/${name}`);
+    const addSecrets = (account: Named): void => void this.#addSecretsOf(account, queue);
     this.#followers = [
       new ObjectInformer(
         {
@@ -72,11 +75,11 @@ export class SecretTokens implements Controller {
           fieldSelector: parseFieldSelector(`type=${TYPE}`),
           skipsUnreadable: true,
         },
-        { seen: add, gone: add },
+        { seen: add, gone: add, goneUnreadable: add },
       ),
       new ObjectInformer(
         { store: this.#accounts, clock, log, skipsUnreadable: true },
-        { seen: () => {}, gone: (account) => void this.#addSecretsOf(account, queue) },
+        { seen: () => {}, gone: addSecrets, goneUnreadable: addSecrets },
       ),
     ];
     for (const follower of this.#followers) follower.start();
@@ -87,7 +90,7 @@ export class SecretTokens implements Controller {
     await this.#queue?.stop();
   }
 
-  async #addSecretsOf({ namespace, name }: StoredObject, queue: WorkQueue): Promise<void> {
+  async #addSecretsOf({ namespace, name }: Named, queue: WorkQueue): Promise<void> {
     const fieldSelector = parseFieldSelector(`type=${TYPE}`);
     try {
       const { items } = await this.#secrets.list({ namespace, resourceVersion: "0", fieldSelector });

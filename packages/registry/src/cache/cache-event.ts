@@ -65,6 +65,16 @@ export class InitialEvent extends TypedEvent {
   }
 }
 
+/** An event of an object that can't be read. A MODIFIED one has `previous`, which the watcher has seen. */
+export class UnreadableEvent extends TypedEvent {
+  readonly readError: unknown;
+
+  constructor(type: WatchEventType, revision: number, object: CachedObject, change?: CacheEvent) {
+    super(type, revision, object, change);
+    this.readError = object.findReadError();
+  }
+}
+
 /** A change with the states before and after it. */
 export class CacheEvent {
   readonly revision: number;

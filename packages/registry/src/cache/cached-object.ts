@@ -205,14 +205,13 @@ export class CachedObject implements StoredObject {
     if (this.#foreign) this.#readForeign(this.#foreign);
   }
 
-  /** Whether `json` will not throw; `onUnreadable` receives the error otherwise. */
-  isReadable(onUnreadable: (error: unknown) => void): boolean {
+  /** What `requireReadable` would throw; undefined if it is readable. */
+  findReadError(): unknown {
     try {
       this.requireReadable();
-      return true;
+      return undefined;
     } catch (error) {
-      onUnreadable(error);
-      return false;
+      return error;
     }
   }
 

@@ -8,7 +8,7 @@
 import { expired, type KubernetesObject, StatusError } from "@quorate/object";
 import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
 import { afterTimeSlice } from "../time-slice.ts";
-import { type CacheEvent, InitialEvent, TypedEvent } from "./cache-event.ts";
+import { type CacheEvent, InitialEvent, TypedEvent, UnreadableEvent } from "./cache-event.ts";
 import type { CachedObject } from "./cached-object.ts";
 import type { EventRing } from "./event-ring.ts";
 import type { HistoryPiece } from "./history-piece.ts";
@@ -24,7 +24,7 @@ export interface CursorOptions {
   readonly selects: ((object: CachedObject) => boolean) | undefined;
   readonly allowBookmarks: boolean;
   /** See WatchOptions. */
-  readonly onUnreadable: ((error: unknown) => void) | undefined;
+  readonly reportsUnreadable: boolean;
   /** The revision that the caches have reached. */
   readonly feedRevision: () => number;
   readonly bookmarkOf: (revision: number, initialEventsEnd: boolean) => WatchEvent;
@@ -138,10 +138,10 @@ export class ObjectCursor implements ObjectWatch, Waiter {
 
   /** The cache was rebuilt: the cursor's position in the ring is invalid. */
   displace(): void {
-    const { cache, scope, onUnreadable } = this.#options;
+    const { cache, scope, reportsUnreadable } = this.#options;
     cache.waiting.remove(this, scope);
     // Safety: what the watcher has skipped may be readable now, and only a relist delivers it.
-    if (onUnreadable) this.fail(expired("the watch cache was rebuilt"));
+    if (reportsUnreadable) this.fail(expired("the watch cache was rebuilt"));
     else this.#call();
   }
 
@@ -167,6 +167,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
       const object = initial[this.#initialAt++]!;
       if (this.#isReadable(object)) into.push(new InitialEvent(object));
       else if (!this.#initial) return;
+      else into.push(new UnreadableEvent("ADDED", object.revision, object));
     }
     if (this.#initialAt < initial.length || into.length >= end) return;
     this.#initial = undefined;
@@ -242,7 +243,10 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (event.revision <= this.#startRevision) return;
     this.#revision = Math.max(this.#revision, event.revision);
     if (!this.#inScope(event.key)) return;
-    const seen = event.seenBy(this.#shows(event.previous), this.#shows(event.object));
+    const wasShown = this.#shows(event.previous);
+    const isShown = this.#shows(event.object);
+    const isReported = this.#options.reportsUnreadable && !isShown;
+    const seen = (isReported && unreadableEventOf(event, wasShown)) || event.seenBy(wasShown, isShown);
     if (seen && this.#failure?.sequence !== AT_ONCE) into.push(seen);
   }
 
@@ -250,14 +254,13 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return object !== undefined && this.#isReadable(object) && (this.#options.selects?.(object) ?? true);
   }
 
-  /** An unreadable object ends the watch, unless the watcher skips such objects. */
+  /** An unreadable object ends the watch, unless the watcher has such objects reported. */
   #isReadable(object: CachedObject): boolean {
     try {
       object.requireReadable();
       return true;
     } catch (error) {
-      if (this.#options.onUnreadable) this.#options.onUnreadable(error);
-      else this.#failUnreadable(error);
+      if (!this.#options.reportsUnreadable) this.#failUnreadable(error);
       return false;
     }
   }
@@ -332,6 +335,20 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#ready = undefined;
     ready?.();
   }
+}
+
+/** Safety: an object that becomes unreadable still exists, so its event is never DELETED. */
+function unreadableEventOf(event: CacheEvent, wasShown: boolean): WatchEvent | undefined {
+  const { revision, object, previous } = event;
+  if (object?.findReadError()) {
+    return new UnreadableEvent(
+      wasShown ? "MODIFIED" : "ADDED",
+      revision,
+      object,
+      wasShown ? event : undefined,
+    );
+  }
+  return previous?.findReadError() ? new UnreadableEvent("DELETED", revision, previous) : undefined;
 }
 
 function statusObject(error: unknown): KubernetesObject {

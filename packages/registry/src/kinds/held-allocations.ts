@@ -58,7 +58,7 @@ export class HeldAllocations<Value> {
   }
 
   #count(service: CachedObject, change: 1 | -1): void {
-    if (!service.isReadable(() => {})) {
+    if (service.findReadError()) {
       this.#unreadable += change;
       return;
     }
