@@ -192,7 +192,7 @@ test("dependents with the same owner share one check, unless they are in another
   t.true(enqueued < 300, `${enqueued} keys were enqueued`);
 });
 
-test("stored values that can't be read are logged, and hold up no background collection", async (t) => {
+test("stored values that can't be read are logged, and hold up no collection", async (t) => {
   const plane = await controlPlane(t);
   const spoil = (name: string) =>
     plane.kv.put({ key: Buffer.from(`/registry/configmaps/default/${name}`), value: Buffer.from("junk") });
@@ -203,8 +203,9 @@ test("stored values that can't be read are logged, and hold up no background col
   await create(plane, "child", [ownerOf(owner)]);
   await create(plane, "kept", [ownerOf(spoilt)]);
   await spoil("spoilt");
-  await remove(plane, "owner", "Background");
-  while (await plane.find(...at("child"))) await setTimeout(5);
+  await remove(plane, "owner", "Foreground");
+  while (await plane.find(...at("owner"))) await setTimeout(5);
+  t.is(await plane.find(...at("child")), undefined);
   t.truthy(await plane.find(...at("kept")), "an owner that can't be read is not gone");
   t.regex(warnings.join("\n"), /stored as default\/before: .*stored as default\/spoilt: /s);
 });

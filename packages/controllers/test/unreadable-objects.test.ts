@@ -67,7 +67,7 @@ const unlessOwnerGoes = (plane: ControlPlane, why: Promise<unknown>) =>
 
 for (const policy of ["Orphan", "Foreground"] as const) {
   for (const when of ["before", "after"]) {
-    test(`${policy} waits for a dependent that became unreadable ${when} the start`, async (t) => {
+    test(`${policy} applies to a dependent that was unreadable from ${when} the start, once it is readable`, async (t) => {
       const plane = await controlPlane(t);
       await plane.create("", "secrets", {
         kind: "Secret",
@@ -79,9 +79,10 @@ for (const policy of ["Orphan", "Foreground"] as const) {
       await untilCollecting(plane);
       restore ??= await corrupt(plane, SECRET);
       await removeOwner(plane, policy);
-      t.is(await unlessOwnerGoes(plane, why), "secrets default/s can't be read");
+      const outcome = policy === "Orphan" ? "secrets default/s can't be read" : "the owner is gone";
+      t.is(await unlessOwnerGoes(plane, why), outcome);
       await restore();
-      await plane.until(OWNER, isGone);
+      await plane.until(policy === "Orphan" ? OWNER : ["", "secrets", "default", "s"], isGone);
       const { name, ownerReferences } = (await plane.find("", "secrets", "default", "s"))?.metadata ?? {};
       t.deepEqual([name, ownerReferences], [policy === "Orphan" ? "s" : undefined, undefined]);
     });

@@ -114,10 +114,8 @@ export class GarbageCollector implements Controller {
   async #releaseOwner(item: Item): Promise<void> {
     if (!(await this.#watch?.untilCaughtUp())) return;
     const blockers = this.#graph.blockersOf(item.uid);
-    if (blockers.length === 0) {
-      this.#waitIfIncomplete(item, this.#watch?.whyIncomplete(item.namespace));
-      await this.#removeFinalizer(item, FOREGROUND);
-    }
+    // An unreadable dependent does not block: it is to be deleted anyway, and is once it can be read.
+    if (blockers.length === 0) await this.#removeFinalizer(item, FOREGROUND);
     for (const { key, isDeletingDependents } of blockers) if (!isDeletingDependents) this.#queue?.add(key);
   }
 
@@ -163,7 +161,7 @@ export class GarbageCollector implements Controller {
       return;
     }
     const dependents = this.#graph.dependentsOf(item.uid);
-    if (waiting.length > 0 && (dependents.length > 0 || this.#watch?.whyIncomplete(item.namespace))) {
+    if (waiting.length > 0 && dependents.length > 0) {
       // Two objects that block each other would deadlock.
       const mayDeadlock = dependents.some((dependent) => dependent.isDeletingDependents);
       const current = mayDeadlock ? await this.#unblockOwners(item) : item;
