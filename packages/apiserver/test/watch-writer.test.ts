@@ -79,3 +79,24 @@ test.serial("a client that stalls has a megabyte of large events waiting, and th
   sink.emit("drain");
   t.is(sent.join(), "0,1,2,3,4,5,6,7,8,9,end");
 });
+
+test.serial("a watch that is ended first sends the events that wait for their wake-up", (t) => {
+  for (const type of ["MODIFIED", "ERROR"]) {
+    const waiting: WatchEvent[] = [];
+    const ignore = () => {};
+    const next = (into: WatchEvent[], max: number) => into.push(...waiting.splice(0, max));
+    const watch = { next, onReady: ignore, close: ignore } as unknown as ObjectWatch;
+    const sent: string[] = [];
+    const encode: FrameEncoder = (event, parts) => {
+      sent.push(event.type);
+      parts.push(Buffer.of(0));
+    };
+    const sink = { write: () => true, on: ignore, end: () => sent.push("end") } as unknown as ResponseSink;
+    const observer = { sent: ignore, caughtUp: ignore, closed: ignore, failed: ignore };
+    const writer = new WatchWriter(watch, sink, encode, observer);
+    writer.start();
+    waiting.push({ type, revision: 1, object: { bytes: 1 } } as WatchEvent);
+    writer.end();
+    t.deepEqual(sent, [type, "end"]);
+  }
+});

@@ -88,7 +88,13 @@ export class WatchWriter implements TrackedWatch {
     this.#watch.requestBookmark();
   }
 
+  /** Events that only wait for a paced wake-up are sent first; a stalled client is not waited for. */
   end(): void {
+    if (this.#isCaughtUp) this.#pump();
+    this.#finish();
+  }
+
+  #finish(): void {
     if (this.#isOver) return;
     this.#close();
     this.#sink.end();
@@ -124,7 +130,7 @@ export class WatchWriter implements TrackedWatch {
         const bytes = this.#encodeBatch(events, parts);
         mayHaveMore ||= this.#unsent !== undefined;
         goesOn = this.#send(events, parts, bytes);
-        if (events.at(-1)!.type === "ERROR") this.end();
+        if (events.at(-1)!.type === "ERROR") this.#finish();
       }
       if (mayHaveMore && this.#pauses()) return;
       if (!goesOn) return;
