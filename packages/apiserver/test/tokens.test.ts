@@ -65,6 +65,17 @@ test("a token is rejected for too short a life, another account, or an absent ob
   t.is((await admin.post(`${ACCOUNTS}/default/token`, absent)).status, 404);
 });
 
+test("a pod's service account is checked before its uid", async (t) => {
+  const { admin } = t.context;
+  await admin.post(ACCOUNTS, { metadata: { name: "stranger" } });
+  await admin.post(PODS, pod("recreated"));
+  const body = tokenRequest({
+    boundObjectRef: { kind: "Pod", apiVersion: "v1", name: "recreated", uid: "old" },
+  });
+  t.is((await admin.post(`${ACCOUNTS}/stranger/token`, body)).status, 400);
+  t.is((await admin.post(`${ACCOUNTS}/default/token`, body)).status, 409);
+});
+
 test("the issuer and its keys are published", async (t) => {
   const { admin } = t.context;
   const { json } = await admin.get("/.well-known/openid-configuration");

@@ -151,6 +151,10 @@ async function bindingsOf(request: ResourceRequest, { spec }: KubernetesObject):
   const resource = `${kind.toLowerCase()}s`;
   const namespace = core === "Node" ? "" : request.namespace;
   const object = await request.api.stores.store("", resource).get(namespace, name);
+  if (core === "Pod" && object.valueAt("spec.serviceAccountName") !== request.name) {
+    const why = "to pod running with different serviceaccount name.";
+    throw badRequest(`cannot bind token for serviceaccount "${request.name}" ${why}`);
+  }
   const reference = referenceTo(object);
   const uid = stringIn(wanted, "uid");
   if (uid !== "" && uid !== reference.uid) {
@@ -160,10 +164,6 @@ async function bindingsOf(request: ResourceRequest, { spec }: KubernetesObject):
   }
   if (core === "Secret") return { secret: reference };
   if (core === "Node") return { node: reference };
-  if (object.valueAt("spec.serviceAccountName") !== request.name) {
-    const why = "to pod running with different serviceaccount name.";
-    throw badRequest(`cannot bind token for serviceaccount "${request.name}" ${why}`);
-  }
   return { pod: reference, ...(await nodeOf(request, object)) };
 }
 
