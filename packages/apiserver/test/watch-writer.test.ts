@@ -85,7 +85,8 @@ test.serial("a watch that is ended first sends the events that wait for their wa
     const waiting: WatchEvent[] = [];
     const ignore = () => {};
     const next = (into: WatchEvent[], max: number) => into.push(...waiting.splice(0, max));
-    const watch = { next, onReady: ignore, close: ignore } as unknown as ObjectWatch;
+    const watch = { next, close: ignore } as unknown as ObjectWatch;
+    watch.onReady = (callback) => Object.assign(watch, { wakeNow: callback });
     const sent: string[] = [];
     const encode: FrameEncoder = (event, parts) => {
       sent.push(event.type);

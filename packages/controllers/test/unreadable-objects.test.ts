@@ -67,7 +67,7 @@ const unlessOwnerGoes = (plane: ControlPlane, why: Promise<unknown>) =>
 
 for (const policy of ["Orphan", "Foreground"] as const) {
   for (const when of ["before", "after"]) {
-    test(`${policy} applies to a dependent that was unreadable from ${when} the start, once it is readable`, async (t) => {
+    test(`${policy} applies to a dependent that became unreadable ${when} the start`, async (t) => {
       const plane = await controlPlane(t);
       await plane.create("", "secrets", {
         kind: "Secret",

@@ -96,6 +96,8 @@ export interface ObjectWatch {
   takeInitial?<T>(take: (objects: readonly StoredObject[]) => T | undefined): T | undefined;
   /** Requests a BOOKMARK event after all pending events; does nothing unless bookmarks are allowed. */
   requestBookmark(): void;
+  /** Calls the callback of `onReady` now, without waiting for an event or for a paced wake-up. */
+  wakeNow?(): void;
   /** The revision up to which everything has been delivered, as a bookmark would report it. */
   readonly revision: number;
   /** The next events are initial ones or are older than the watch: there may be very many. */

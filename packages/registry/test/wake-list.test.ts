@@ -76,7 +76,7 @@ for (const [watchers, costMs, pauseMs] of [
   [1_000, 1, 100],
   [10_000, 1, 500],
 ] as const) {
-  test(`after a fan-out to ${watchers} watchers at ${costMs} ms each, events gather for ${pauseMs} ms`, async (t) => {
+  test(`after ${watchers} watchers at ${costMs} ms each, events gather for ${pauseMs} ms`, async (t) => {
     const clock = new ManualClock();
     const list = new WakeList(clock);
     const all = Array.from({ length: watchers }, () => watcher(list, clock, costMs));

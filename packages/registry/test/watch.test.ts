@@ -285,6 +285,21 @@ test("a version that is never reached ends the watch in a 504 within the stream"
   t.deepEqual(await reader.until(1), ["ERROR 504"]);
 });
 
+test("an idle watch that is woken early reads no history for events that did not match", async (t) => {
+  const { configMaps } = await openStores(t);
+  const watch = await configMaps.watch({ namespace: "idle", allowBookmarks: false, resourceVersion: "1" });
+  t.plan(1);
+  watch.onReady(() => t.deepEqual([watch.next([], 10), watch.isBehind], [0, false]));
+  // More than the cache keeps of recent events.
+  const data = { filler: "x".repeat(100_000) };
+  for (let i = 0; i < 120; i++) {
+    const change = () => ({ ...configMap("a"), data: { ...data, count: String(i) } });
+    await configMaps.update("ns", "a", change, context("ns"), { createIfAbsent: true });
+  }
+  watch.wakeNow!();
+  watch.close();
+});
+
 test("a closed watch is never called again and gives nothing", async (t) => {
   const { configMaps } = await openStores(t);
   const watch = await configMaps.watch({ namespace: "", allowBookmarks: true, resourceVersion: "1" });

@@ -90,7 +90,7 @@ export class WatchWriter implements TrackedWatch {
 
   /** Events that only wait for a paced wake-up are sent first; a stalled client is not waited for. */
   end(): void {
-    if (this.#isCaughtUp) this.#pump();
+    if (this.#isCaughtUp) this.#watch.wakeNow?.();
     this.#finish();
   }
 

@@ -132,6 +132,10 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   requestBookmark(): void {
     if (!this.#options.allowBookmarks || this.#isOver) return;
     this.#bookmarkDue = true;
+    this.wakeNow();
+  }
+
+  wakeNow(): void {
     this.#leaveQueue();
     this.#call();
   }

@@ -87,6 +87,10 @@ export class VersionedWatch implements ObjectWatch {
     this.#watch.requestBookmark();
   }
 
+  wakeNow(): void {
+    this.#watch.wakeNow?.();
+  }
+
   close(): void {
     this.#ready = undefined;
     this.#held = [];
