@@ -3,7 +3,7 @@
  * Lease. Both may run for a moment at a handover, which does no harm: see Controller.
  */
 import type { Timer } from "@quorate/base";
-import { parseFieldSelector } from "@quorate/object";
+import { msUntilLeaseVacant, parseFieldSelector } from "@quorate/object";
 import { ObjectInformer, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { Lease } from "@quorate/schema/api/coordination/v1";
@@ -11,8 +11,6 @@ import type { Controller, ControllerContext } from "./controller.ts";
 import { LeaderControllers } from "./leader-controllers.ts";
 
 const LEASE = "metadata.namespace=kube-system,metadata.name=kube-controller-manager";
-/** Bound: longer timers overflow. */
-const PAUSE_MS_MAX = 86_400_000;
 const CONFIRM_RETRY_MS = 1_000;
 
 /** Pauses its controllers until the Lease is released, or is not renewed for twice its duration. */
@@ -66,16 +64,13 @@ export class StandbyControllers implements Controller {
 
   #observe(lease: StoredObject, previous: StoredObject | undefined): void {
     const { clock, log } = this.#context;
-    const { holderIdentity, renewTime, leaseDurationSeconds = 0 } = specOf(lease);
-    // As in client-go, a renewal counts from when it is seen: the holder's clock may be wrong.
-    const isRenewed = previous !== undefined && specOf(previous).renewTime !== renewTime;
-    const ageMs = isRenewed ? 0 : Math.max(0, clock.wallMs() - Date.parse(renewTime ?? ""));
-    // The second duration is for another kube-controller-manager to take over.
-    const pauseMs = 2 * leaseDurationSeconds * 1_000 - ageMs;
-    if (holderIdentity && pauseMs > 0) {
+    const spec = specOf(lease);
+    const isRenewed = previous !== undefined && specOf(previous).renewTime !== spec.renewTime;
+    const pauseMs = msUntilLeaseVacant(spec, isRenewed, clock.wallMs());
+    if (pauseMs > 0) {
       if (this.#expiry) this.#expiry.cancel();
       else log("info", "kube-controller-manager holds its Lease: pausing", { controllers: this.#names });
-      this.#expiry = clock.setTimer(Math.min(pauseMs, PAUSE_MS_MAX), () => void this.#confirmExpiry());
+      this.#expiry = clock.setTimer(pauseMs, () => void this.#confirmExpiry());
       this.#run(false);
     } else this.#resume();
   }

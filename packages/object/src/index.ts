@@ -115,6 +115,7 @@ export {
   labelSelectorFromSet,
   parseLabelSelector,
 } from "./label-selector.ts";
+export { msUntilLeaseVacant } from "./lease-vacancy.ts";
 export {
   checkCIdentifier,
   checkConfigKey,

@@ -1,7 +1,7 @@
 /** Whether a component of the control plane runs, as far as its leader election Lease shows. */
 import type { Clock, Timer } from "@quorate/base";
 import type { ReflectorHandlers } from "@quorate/client";
-import { numberIn, stringIn } from "@quorate/object";
+import { msUntilLeaseVacant, stringIn } from "@quorate/object";
 
 /**
  * The handlers for a watch of one Lease. `changed` is called after the first list, and then whenever the
@@ -25,13 +25,9 @@ export function watchLeaseHolder(clock: Clock, changed: (isHeld: boolean) => voi
   return {
     seen: ({ metadata, spec }) => {
       const renewTime = stringIn(spec, "renewTime");
-      // As in client-go, a renewal counts from when it is seen: the holder's clock may be wrong.
       const isRenewed = last !== undefined && last.renewTime !== renewTime;
       last = { uid: metadata.uid!, renewTime };
-      const ageMs = isRenewed ? 0 : Math.max(0, clock.wallMs() - Date.parse(renewTime));
-      // The second duration is for another replica to take over.
-      const leftMs = 2_000 * numberIn(spec, "leaseDurationSeconds") - ageMs;
-      holdFor(stringIn(spec, "holderIdentity") === "" ? 0 : leftMs);
+      holdFor(msUntilLeaseVacant(spec, isRenewed, clock.wallMs()));
     },
     gone: (uid) => {
       if (uid !== last?.uid) return;
