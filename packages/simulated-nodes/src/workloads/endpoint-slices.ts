@@ -13,7 +13,7 @@ import {
 } from "@quorate/object";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
-import { isReady, referenceTo } from "./pods-of-template.ts";
+import { hasTerminated, isReady, referenceTo } from "./pods-of-template.ts";
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 const MANAGER_LABEL = "endpointslice.kubernetes.io/managed-by";
@@ -72,8 +72,7 @@ function followingPods(
 
 /** The pods with an address that have not terminated, by name. */
 function selectedPods(service: KubernetesObject, pods: ObjectCache): KubernetesObject[] {
-  const hasAddress = ({ status }: KubernetesObject) =>
-    stringIn(status, "podIP") !== "" && !["Succeeded", "Failed"].includes(stringIn(status, "phase"));
+  const hasAddress = (pod: KubernetesObject) => stringIn(pod.status, "podIP") !== "" && !hasTerminated(pod);
   const near = pods.inNamespace(service.metadata.namespace);
   const selected = near.filter((pod) => isSelected(service, pod) && hasAddress(pod));
   return selected.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1)).slice(0, ENDPOINTS_MAX);

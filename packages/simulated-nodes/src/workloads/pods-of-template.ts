@@ -9,6 +9,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
+import { isTerminal } from "../pods/pod-status.ts";
 import { hasCondition } from "./object-cache.ts";
 
 /** An alphabet that forms no words. */
@@ -53,7 +54,7 @@ export function referenceTo({ apiVersion, kind, metadata }: KubernetesObject): J
 
 /** Whether the pod has succeeded or failed. */
 export function hasTerminated({ status }: KubernetesObject): boolean {
-  return ["Succeeded", "Failed"].includes(stringIn(status, "phase"));
+  return isTerminal(stringIn(status, "phase"));
 }
 
 /** Neither terminated nor being deleted. */
