@@ -260,13 +260,9 @@ export class ObjectCursor implements ObjectWatch, Waiter {
 
   /** An unreadable object ends the watch, unless the watcher has such objects reported. */
   #isReadable(object: CachedObject): boolean {
-    try {
-      object.requireReadable();
-      return true;
-    } catch (error) {
-      if (!this.#options.reportsUnreadable) this.#failUnreadable(error);
-      return false;
-    }
+    const error = object.findReadError();
+    if (error !== undefined && !this.#options.reportsUnreadable) this.#failUnreadable(error);
+    return error === undefined;
   }
 
   #failUnreadable(error: unknown): void {
