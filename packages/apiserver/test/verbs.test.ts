@@ -170,6 +170,13 @@ test("a delete whose precondition fails is a 409 and deletes nothing", async (t)
   t.is((await admin.get(`${CONFIG_MAPS}/kept`)).status, 200);
 });
 
+test("an empty uid or resourceVersion in the query is no precondition of a delete", async (t) => {
+  const { admin } = t.context;
+  await admin.post(CONFIG_MAPS, configMap("any"));
+  t.is((await admin.delete(`${CONFIG_MAPS}/any?uid=other&resourceVersion=`)).status, 409);
+  t.is((await admin.delete(`${CONFIG_MAPS}/any?uid=&resourceVersion=`)).status, 200);
+});
+
 test("an empty propagationPolicy in the query is a 422 and deletes nothing", async (t) => {
   const { admin } = t.context;
   await admin.post(CONFIG_MAPS, configMap("owner"));

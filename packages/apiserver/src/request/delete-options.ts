@@ -32,7 +32,7 @@ const POLICIES = ["Foreground", "Background", "Orphan"];
 export function deleteOptionsFromQuery(query: RequestQuery, hasUnsafeOption: boolean): ParsedDelete {
   if (query.text === "") return { options: {}, dryRun: false, given: {} };
   const grace = query.integer("gracePeriodSeconds");
-  const named = ["uid", "resourceVersion"].filter((name) => query.has(name));
+  const named = ["uid", "resourceVersion"].filter((name) => query.text1(name));
   const preconditions = Object.fromEntries(named.map((name) => [name, query.text1(name)]));
   return checked(
     {
