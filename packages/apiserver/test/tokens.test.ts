@@ -51,6 +51,16 @@ test("a pod's token has the uid of a node that the cache lacks yet", async (t) =
   t.deepEqual(claims["kubernetes.io"].node, { name: "new", uid: node.metadata.uid });
 });
 
+test("a pod's token has only the name of a node that does not exist", async (t) => {
+  const { admin } = t.context;
+  const spec = { nodeName: "gone", containers: [{ name: "main", image: "main" }] };
+  await admin.post(PODS, { metadata: { name: "stranded" }, spec });
+  const body = tokenRequest({ boundObjectRef: { kind: "Pod", apiVersion: "v1", name: "stranded" } });
+  const { json } = await admin.post(`${ACCOUNTS}/default/token`, body);
+  const claims = (await tokens.read(json.status.token)).claims as unknown as ServiceAccountClaims;
+  t.deepEqual(claims["kubernetes.io"].node, { name: "gone" });
+});
+
 test("a token is rejected for too short a life, another account, or an absent object", async (t) => {
   const { admin } = t.context;
   const short = await admin.post(`${ACCOUNTS}/default/token`, tokenRequest({ expirationSeconds: 5 }));

@@ -172,7 +172,7 @@ async function nodeOf(request: ResourceRequest, pod: StoredObject): Promise<Toke
   const name = pod.valueAt("spec.nodeName");
   if (typeof name !== "string" || name === "") return {};
   const node = await new ObjectLookup(request.api.stores).find("", "nodes", "", name);
-  return { node: node ? referenceTo(node) : { name, uid: "" } };
+  return { node: node ? referenceTo(node) : { name } };
 }
 
 function referenceTo(object: StoredObject): TokenReference {

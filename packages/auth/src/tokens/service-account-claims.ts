@@ -9,7 +9,8 @@ export interface TokenReference {
 /** The objects that a token is bound to. */
 export interface TokenBindings {
   readonly pod?: TokenReference;
-  readonly node?: TokenReference;
+  /** The node of a pod has no UID if it does not exist. */
+  readonly node?: TokenReference | Pick<TokenReference, "name">;
   readonly secret?: TokenReference;
 }
 
