@@ -89,7 +89,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const collectActivity = options.collectActivity ?? (() => Promise.resolve(activity.look()));
   const connections = new ConnectionTimes(clock);
   const outage = new StoreOutageFilter(api, connections);
-  const certificates = new ConnectionCertificates(options.tls, options.revocations);
+  const certificates = new ConnectionCertificates(options.tls, clock, options.revocations);
   const flows = await startFlows({ stores: options.stores, clock, log, registry, limits });
   const ownFlows = () => flows && flowView(flows.control, clock);
   const collectFlows =

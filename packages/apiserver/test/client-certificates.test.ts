@@ -1,8 +1,9 @@
 /** Client certificates over real TLS: who gets in is who gets into kube-apiserver. */
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
-import { get } from "node:https";
+import { Agent, get } from "node:https";
 import { connect } from "node:tls";
+import { ManualClock, SystemClock } from "@quorate/base";
 import {
   type CertificateOptions,
   certificate,
@@ -82,7 +83,7 @@ const CASES: readonly (readonly [string, Issued[], string])[] = [
 for (const proxyCa of [undefined, proxies.pem]) {
   test(`Go's rules apply, ${proxyCa ? "with" : "without"} a front proxy CA`, async (t) => {
     const tls = { cert: serving.pem, key: keyOf(serving), clientCa: root.pem, proxyCa };
-    const certificates = new ConnectionCertificates(tls);
+    const certificates = new ConnectionCertificates(tls, new SystemClock());
     let user = "";
     const listener = new SecureListener(tls, DEFAULT_LIMITS, (request) => {
       const shown = certificates.of({ request } as Exchange).certificate;
@@ -103,6 +104,45 @@ for (const proxyCa of [undefined, proxies.pem]) {
         "error",
       );
       t.is(user, expected, title);
+    }
+  });
+
+  test(`a CA that expires stops counting, ${proxyCa ? "with" : "without"} a front proxy CA`, async (t) => {
+    const soon = { notAfterMs: Date.now() + 1e6 };
+    const keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
+    const [brief, old] = [ca("brief", soon), ca("renewed", { keys, ...soon })];
+    const intermediate = ca("intermediate", { issuer: root, ...soon });
+    const cases = [
+      ["an intermediate", [jane([], { issuer: intermediate }), intermediate], "refused"],
+      ["an intermediate, by Go's rules", below(soon), "refused"],
+      ["a root", [jane([], { issuer: brief })], "refused"],
+      ["a root that was renewed", [jane([], { issuer: old })], "jane"],
+    ] as const;
+    const clientCa = [root, brief, old, ca("renewed", { keys })].map(({ pem }) => pem).join("");
+    const tls = { cert: serving.pem, key: keyOf(serving), clientCa, proxyCa };
+    for (const [title, chain, expected] of cases) {
+      const clock = new ManualClock(Date.now());
+      const certificates = new ConnectionCertificates(tls, clock);
+      const listener = new SecureListener(tls, DEFAULT_LIMITS, (request) => {
+        const user = certificates.of({ request } as Exchange).certificate?.commonName ?? "refused";
+        request.respond(200, { user }, true);
+      });
+      const port = await listener.listen("127.0.0.1", 0);
+      t.teardown(() => void listener.stopAccepting());
+      const client = { cert: chain.map(({ pem }) => pem).join(""), key: keyOf(chain[0]!) };
+      const agent = new Agent({ keepAlive: true, rejectUnauthorized: false, ...client });
+      t.teardown(() => agent.destroy());
+      const ask = async (connection: string) => {
+        const request = get({ host: "127.0.0.1", port, agent, headers: { connection } });
+        const [response] = await once(request, "response");
+        response.resume();
+        await once(request, "close");
+        return [response.headers.user, request.reusedSocket];
+      };
+      t.deepEqual(await ask("keep-alive"), ["jane", false], title);
+      clock.advance(2e6);
+      t.deepEqual(await ask("close"), [expected, true], title);
+      t.deepEqual(await ask("close"), [expected, false], `${title}, offering to resume the TLS session`);
     }
   });
 }

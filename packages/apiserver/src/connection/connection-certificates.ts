@@ -1,6 +1,7 @@
 /**
- * Caches each connection's client certificate from its first request until it closes or the client CAs
- * change. Revocation is checked at that first request and whenever the revocations change, never per request.
+ * Caches each connection's client certificate from its first request until it closes, the client CAs change
+ * or a CA of its chain expires. Revocation is checked then and whenever the revocations change, never per
+ * request.
  */
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
@@ -12,6 +13,7 @@ import {
   readPresentedCertificate,
   type TrustedCaBundles,
 } from "@quorate/auth";
+import type { Clock } from "@quorate/base";
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Exchange } from "../exchange.ts";
 
@@ -26,11 +28,13 @@ const REVOKED: PresentedCertificate = { ...NONE, isCertificateRevoked: true };
 export class ConnectionCertificates {
   #known = new WeakMap<object, PresentedCertificate>();
   #cas: TrustedCaBundles;
+  readonly #clock: Clock;
   readonly #revocations: Revocations | undefined;
   /** The open connections whose certificate was accepted. */
   readonly #accepted = new Map<Duplex, PresentedCertificate>();
 
-  constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">, revocations?: Revocations) {
+  constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">, clock: Clock, revocations?: Revocations) {
+    this.#clock = clock;
     this.#revocations = revocations;
     // Closing the connection also ends its watches, logs, exec sessions and proxied requests.
     revocations?.onChange(() => {
@@ -43,10 +47,15 @@ export class ConnectionCertificates {
   of(exchange: Exchange): PresentedCertificate {
     const { socket } = exchange.request;
     let known = this.#known.get(socket);
-    if (known === undefined) {
+    const expiresAtMs = known?.issuersExpireAtMs;
+    if (known === undefined || (expiresAtMs !== undefined && this.#clock.wallMs() >= expiresAtMs)) {
       // A closed connection has no certificate any more; its requests get no response either.
       if (socket.destroyed) return NONE;
-      known = readPresentedCertificate(socket as TLSSocket as CertifiedSocket, this.#cas);
+      known = readPresentedCertificate(
+        socket as TLSSocket as CertifiedSocket,
+        this.#cas,
+        this.#clock.wallMs(),
+      );
       if (this.#isRevoked(known)) known = REVOKED;
       else if (known.certificate ?? known.proxyCertificate) this.#track(socket, known);
       this.#known.set(socket, known);

@@ -241,9 +241,8 @@ function secureOptions({ cert, key, clientCa, proxyCa }: TlsMaterial, rules: Ser
   const { minVersion = "TLSv1.2", ciphers = CIPHERS, curves } = rules;
   const common = { cert, key, minVersion, ciphers, ecdhCurve: curves, allowPartialTrustChain: true };
   // Safety: a socket stays `authorized` when a renegotiation brings another certificate. Go allows none.
-  const flags = constants.SSL_OP_NO_RENEGOTIATION;
-  if (proxyCa === undefined) return { ...common, ca: clientCa, secureOptions: flags };
-  // A resumed session no longer has the client's intermediate certificates, which distinguish a user from a
-  // front proxy.
-  return { ...common, ca: [clientCa, proxyCa], secureOptions: flags | constants.SSL_OP_NO_TICKET };
+  // A resumed session no longer has the client's intermediate certificates, which may have expired, and which
+  // distinguish a user from a front proxy.
+  const flags = constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET;
+  return { ...common, ca: proxyCa === undefined ? clientCa : [clientCa, proxyCa], secureOptions: flags };
 }

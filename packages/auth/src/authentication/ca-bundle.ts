@@ -22,17 +22,18 @@ export class CaBundle {
 
   /**
    * Whether signatures lead from `chain[0]` through the following certificates to one of the CAs. `isValid`
-   * evaluates each such path, from the leaf to the CA, as DER; only signatures and names are checked here.
+   * evaluates each such path, from the leaf to the CA; only signatures and names are checked here.
    */
-  verifies(chain: readonly X509Certificate[], isValid: (path: readonly Buffer[]) => boolean): boolean {
-    const path: Buffer[] = [];
+  verifies(
+    chain: readonly X509Certificate[],
+    isValid: (path: readonly X509Certificate[]) => boolean,
+  ): boolean {
+    const path: X509Certificate[] = [];
     for (const [index, certificate] of chain.entries()) {
       if (index > 0 && !(certificate.ca && hasSigned(certificate, chain[index - 1]!))) return false;
-      path.push(certificate.raw);
+      path.push(certificate);
       const isTrusted = this.#authorities.some((ca) =>
-        ca.raw.equals(certificate.raw)
-          ? isValid(path)
-          : hasSigned(ca, certificate) && isValid([...path, ca.raw]),
+        ca.raw.equals(certificate.raw) ? isValid(path) : hasSigned(ca, certificate) && isValid([...path, ca]),
       );
       if (isTrusted) return true;
     }

@@ -36,6 +36,8 @@ export interface PresentedCertificate {
   readonly isCertificateUnknown: boolean;
   /** There is one, and it is revoked. */
   readonly isCertificateRevoked?: boolean;
+  /** When the first of the CAs that verify it expires: from then on it has to be read again. */
+  readonly issuersExpireAtMs?: number;
 }
 
 const NONE: PresentedCertificate = {
@@ -49,21 +51,34 @@ const UNKNOWN: PresentedCertificate = { ...NONE, isCertificateUnknown: true };
 export function readPresentedCertificate(
   socket: CertifiedSocket,
   authorities: TrustedCaBundles,
+  nowMs: number,
 ): PresentedCertificate {
-  const isSettled = socket.authorized && authorities.isHandshakeEnough;
-  const shown = socket.getPeerCertificate(!isSettled) as DetailedPeerCertificate | undefined;
+  const shown = socket.getPeerCertificate(true) as DetailedPeerCertificate | undefined;
   if (shown?.subject === undefined) return NONE;
   const certificate = describe(shown);
   if (certificate === undefined) return UNKNOWN;
-  if (isSettled) return { ...NONE, certificate };
-  const chain = chainOf(shown);
-  const isValid = (path: readonly Buffer[]) => socket.authorized || isValidClientChain(path, Date.now());
+  const shownChain = chainOf(shown);
+  if (socket.authorized && authorities.isHandshakeEnough) {
+    const issuersExpireAtMs = Math.min(...shownChain.slice(1).map(({ valid_to }) => Date.parse(valid_to)));
+    if (nowMs < issuersExpireAtMs) return { ...NONE, certificate, issuersExpireAtMs };
+  }
+  const chain = shownChain.map(({ raw }) => nodeCertificateOf(raw));
+  let issuersExpireAtMs = Number.POSITIVE_INFINITY;
+  const isValid = (path: readonly X509Certificate[]): boolean => {
+    const expiresAtMs = Math.min(...path.slice(1).map(({ validTo }) => Date.parse(validTo)));
+    if (nowMs >= expiresAtMs) return false;
+    const der = path.map(({ raw }) => raw);
+    if (!socket.authorized && !isValidClientChain(der, nowMs)) return false;
+    issuersExpireAtMs = Math.min(issuersExpireAtMs, expiresAtMs);
+    return true;
+  };
   const isUser = authorities.users.verifies(chain, isValid);
   const isProxy = authorities.proxies.verifies(chain, isValid);
   return {
     certificate: isUser ? certificate : undefined,
     proxyCertificate: isProxy ? certificate : undefined,
     isCertificateUnknown: !isUser && !isProxy,
+    issuersExpireAtMs,
   };
 }
 
@@ -85,14 +100,14 @@ function describe(shown: DetailedPeerCertificate): ClientCertificate | undefined
 }
 
 /** The certificate and its issuers, as far as the client sent them or the port trusts them. */
-function chainOf(shown: DetailedPeerCertificate): X509Certificate[] {
+function chainOf(shown: DetailedPeerCertificate): DetailedPeerCertificate[] {
   const seen = new Set<DetailedPeerCertificate>();
   // The last is its own issuer.
   for (let one: DetailedPeerCertificate | undefined = shown; one?.raw && !seen.has(one); ) {
     seen.add(one);
     one = one.issuerCertificate;
   }
-  return [...seen].slice(0, CHAIN_LENGTH_MAX).map(({ raw }) => nodeCertificateOf(raw));
+  return [...seen].slice(0, CHAIN_LENGTH_MAX);
 }
 
 function listOf(value: string | string[] | undefined): string[] {
