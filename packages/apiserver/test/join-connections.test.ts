@@ -1,12 +1,14 @@
 // Runs in its own process: it mocks the timers.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { mock } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import test, { type ExecutionContext } from "ava";
 import { Backend, type BackendSwitch } from "../src/proxy/backend.ts";
 import { HALF_CLOSED_MS, joinConnections } from "../src/proxy/join-connections.ts";
+import { passBytes } from "../src/proxy/pass-bytes.ts";
 
 const head = Buffer.alloc(0);
 
@@ -41,6 +43,18 @@ test.serial("what was read from a backend reaches the client although the backen
   await once(toBackend, "error");
   t.is(await text(client), "the status");
   await joined;
+});
+
+test.serial("what waits in a paused backend's buffer reaches a tunnel although it is reset", async (t) => {
+  const [backend, toBackend] = await socketPair(t);
+  const tunnel = new PassThrough();
+  passBytes(toBackend, tunnel, () => {});
+  toBackend.pause();
+  backend.write("the status");
+  while (toBackend.readableLength === 0) await nextTurn();
+  backend.resetAndDestroy();
+  await once(toBackend, "error");
+  t.is(await text(tunnel), "the status");
 });
 
 test.serial("a half-closed connection lasts while the other side sends, and no longer", async (t) => {

@@ -30,7 +30,7 @@ async function openStream(t: ExecutionContext) {
     transport.push(Buffer.concat([dataHead(stream.id, flags, bytes), Buffer.alloc(bytes)]));
     await nextTurn();
   };
-  return { stream, sent, receive };
+  return { stream, sent, receive, transport };
 }
 
 test.serial("a server without flow control gets no window updates", async (t) => {
@@ -40,6 +40,15 @@ test.serial("a server without flow control gets no window updates", async (t) =>
   await receive(0, FLAG_FIN);
   t.is((await read).length, 1 << 20);
   t.deepEqual(sent, []);
+});
+
+test.serial("output that waits in the paused transport survives a reset of the connection", async (t) => {
+  const { stream, receive, transport } = await openStream(t);
+  await receive(1 << 20);
+  await receive(100, FLAG_FIN);
+  transport.destroy(Object.assign(new Error("read ECONNRESET"), { syscall: "read" }));
+  await nextTurn();
+  t.is((await buffer(stream)).length, (1 << 20) + 100);
 });
 
 test.serial("a server is pinged only while none of its output is on the way", async (t) => {

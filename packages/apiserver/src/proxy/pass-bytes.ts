@@ -67,6 +67,8 @@ export function passBytes(from: Duplex, to: Duplex, onBytes: () => void): void {
     setImmediate(flush);
   });
   const end = (): void => {
+    // Safety: a paused socket reads ahead, and emits none of that after a reset.
+    for (let rest = from.read(); rest !== null; rest = from.read()) held.push(rest);
     flush();
     to.end();
   };

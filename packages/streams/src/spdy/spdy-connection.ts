@@ -84,7 +84,12 @@ export class SpdyConnection implements SpdyLink, FrameListener {
         resolve();
       });
     });
-    transport.on("error", () => transport.destroy());
+    transport.on("error", (error) => {
+      transport.destroy();
+      if (!("syscall" in error)) return;
+      // Safety: a paused socket reads ahead, and emits none of that after a reset. It may be the exit status.
+      for (let rest = transport.read(); rest !== null; rest = transport.read()) this.#read(rest);
+    });
     transport.on("end", () => this.close());
     transport.on("drain", this.#drained);
     guardStream(transport).on("data", this.#read);
