@@ -75,7 +75,7 @@ async function startAudited(t: ExecutionContext, rule: object, sink: Constructor
 test("an event has a Table or metadata as they were sent, without the objects' data", async (t) => {
   const events: string[] = [];
   const rule = { level: "RequestResponse", verbs: ["get", "list"], omitManagedFields: true };
-  const { admin } = await startAudited(t, rule, { write: (event) => events.push(event) > 0 });
+  const { admin } = await startAudited(t, rule, { write: (event: string) => events.push(event) > 0 });
   await admin.post(CONFIG_MAPS, { ...configMap("a"), data: { key: "confidential" } });
   for (const [path, form] of [
     [CONFIG_MAPS, "Table"],
@@ -95,7 +95,7 @@ test("an event has a Table or metadata as they were sent, without the objects' d
 test("an event has a Scale as the Table that was sent", async (t) => {
   const events: string[] = [];
   const rule = { level: "RequestResponse", verbs: ["get"] };
-  const { admin } = await startAudited(t, rule, { write: (event) => events.push(event) > 0 });
+  const { admin } = await startAudited(t, rule, { write: (event: string) => events.push(event) > 0 });
   const path = "/api/v1/namespaces/default/replicationcontrollers";
   const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
   t.is((await admin.post(path, { metadata: { name: "a" }, spec: { template } })).status, 201);

@@ -23,7 +23,11 @@ const policy = AuditPolicy.from({
   rules: [{ level: "Metadata" }],
 });
 const test = testWithServer({
-  audit: new Audit(policy, { write: (event) => events.push(JSON.parse(event)) > 0 }, new SystemClock()),
+  audit: new Audit(
+    policy,
+    { write: (event: string) => events.push(JSON.parse(event)) > 0 },
+    new SystemClock(),
+  ),
   diagnostics: { flags: { v: "2", profiling: "true" }, logsDirectory: join(folder, "logs") },
   externalHost: "fd00::7",
   setVerbosity: (verbosity) => void verbosities.push(verbosity),

@@ -6,7 +6,7 @@
 
 import type { AccessAttributes } from "@quorate/auth";
 import { type UserInfo, userInfoJson } from "@quorate/auth";
-import type { Clock } from "@quorate/base";
+import { type Clock, escapeControlCharacters } from "@quorate/base";
 import {
   formatMicroTime,
   goJson,
@@ -19,10 +19,10 @@ import {
   type Status,
 } from "@quorate/object";
 import type { AuditRule, AuditStage } from "./audit-policy.ts";
-import { TRUNCATED } from "./event-forms.ts";
+import { type AuditEvent, CHUNK_LENGTH, TRUNCATED } from "./event-forms.ts";
 import { quoted, quotedWord } from "./quoted.ts";
 
-/** Where events go: one line of JSON each, without its line end. */
+/** Where events go. */
 export interface AuditSink {
   /** It drops the bodies of an event that is larger. */
   readonly bodyBytesMax?: number;
@@ -32,7 +32,7 @@ export interface AuditSink {
    * Resolves once the event is stored as the backend's mode promises, false where it was lost. `previous` is
    * what `write` returned for the request's previous stage, which this event must not overtake.
    */
-  write(event: string, previous?: Promise<boolean>): boolean | Promise<boolean>;
+  write(event: AuditEvent, previous?: Promise<boolean>): boolean | Promise<boolean>;
 }
 
 /** What is known when a request arrives. */
@@ -54,8 +54,9 @@ const UNNAMED: NamedObject = {};
 const SLOW_MS = 500;
 /** Bound: annotations of one event, as those of admission may be many. */
 const ANNOTATIONS_MAX = 256;
-/** Bound: the items of a list together. An event is one string, which holds 512 MiB at most. */
+/** Bound: the items of a list together. They are in memory until the event is stored. */
 const LIST_LENGTH_MAX = 100 << 20;
+const LIST_END = "]}";
 /** Bound: as in kube-apiserver. Truncation drops an event that is too large without its bodies. */
 const USER_AGENT_LENGTH_MAX = 1_024;
 
@@ -79,7 +80,8 @@ export class AuditRecord {
   #constraint = "";
   #status: Status | undefined;
   #requestObject: string | undefined;
-  #responseObject: string | undefined;
+  /** A large list is its text up to the items, and their chunks. */
+  #responseObject: string | { readonly head: string; readonly chunks: readonly Buffer[] } | undefined;
   #previous: Promise<boolean> | undefined;
   #hasLostEvent = false;
 
@@ -158,17 +160,26 @@ export class AuditRecord {
   ): Promise<void> {
     if (bytes > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
     const { bodyBytesMax = LIST_LENGTH_MAX } = this.#sink;
+    const chunks: Buffer[] = [];
     let text = "";
+    let length = 0;
     for await (const item of items) {
-      text += `${text === "" ? "" : ","}${this.#jsonOf(item)}`;
-      if (text.length > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
-      if (text.length <= bodyBytesMax) continue;
+      if (text.length >= CHUNK_LENGTH) {
+        chunks.push(chunkOf(text));
+        text = "";
+      }
+      const json = `${length === 0 ? "" : ","}${this.#jsonOf(item)}`;
+      text += json;
+      length += json.length;
+      if (length > LIST_LENGTH_MAX) return this.annotate(TRUNCATED, "true");
+      if (length <= bodyBytesMax) continue;
       // The sink would have to parse the whole event to drop its bodies.
       this.#requestObject = undefined;
       return this.annotate(TRUNCATED, "true");
     }
-    const field = isTable(list) ? "rows" : "items";
-    this.#responseObject = `${goJson(list).slice(0, -1)},"${field}":[${text}]}`;
+    const head = `${goJson(list).slice(0, -1)},"${isTable(list) ? "rows" : "items"}":[`;
+    this.#responseObject =
+      chunks.length === 0 ? head + text + LIST_END : { head, chunks: [...chunks, chunkOf(text)] };
   }
 
   /** A Status as the response. */
@@ -199,7 +210,7 @@ export class AuditRecord {
     return goJson(this.#rule.omitManagedFields ? withoutManagedFields(object as JsonObject) : object);
   }
 
-  #event(stage: AuditStage): string {
+  #event(stage: AuditStage): AuditEvent {
     const { auditId, attributes, receivedAtMs } = this.#request;
     const now = this.#clock.wallMs();
     if (stage === "ResponseComplete" && now - receivedAtMs > SLOW_MS) {
@@ -214,9 +225,12 @@ export class AuditRecord {
     let text = `${this.#head}${stage}"${this.#asked}${this.#objectRef}`;
     if (stage !== "RequestReceived") text += responseStatus(this.#status, this.#code);
     if (this.#requestObject !== undefined) text += `,"requestObject":${this.#requestObject}`;
-    if (this.#responseObject !== undefined) text += `,"responseObject":${this.#responseObject}`;
-    text += this.#received + formatMicroTime(now);
-    return this.#annotations === "" ? `${text}"}` : `${text}","annotations":{${this.#annotations}}}`;
+    const end = this.#annotations === "" ? '"}' : `","annotations":{${this.#annotations}}}`;
+    const tail = this.#received + formatMicroTime(now) + end;
+    const body = this.#responseObject;
+    if (body === undefined) return text + tail;
+    if (typeof body === "string") return `${text},"responseObject":${body}${tail}`;
+    return { head: `${text},"responseObject":${body.head}`, chunks: body.chunks, tail: LIST_END + tail };
   }
 
   #whoAsked(): string {
@@ -233,6 +247,10 @@ export class AuditRecord {
     const agent = isLong ? `${userAgent.slice(0, USER_AGENT_LENGTH_MAX)}...TRUNCATED` : userAgent;
     return agent === "" ? text : `${text},"userAgent":${quotedWord(agent)}`;
   }
+}
+
+function chunkOf(json: string): Buffer {
+  return Buffer.from(escapeControlCharacters(json, "json"));
 }
 
 /** The part of a Status that an event records, without kind and apiVersion. */

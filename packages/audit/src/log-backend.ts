@@ -7,7 +7,7 @@ import type { Clock, Log, Timer } from "@quorate/base";
 import { escapeControlCharacters, messageOf } from "@quorate/base";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
-import { legacyLine } from "./event-forms.ts";
+import { type AuditEvent, type ChunkedEvent, legacyLine } from "./event-forms.ts";
 import { LostEvents } from "./lost-events.ts";
 import { PendingLines } from "./pending-lines.ts";
 import { RotatingFile, type RotationLimits } from "./rotating-file.ts";
@@ -31,13 +31,22 @@ export interface AuditLogSettings extends RotationLimits {
 
 /** Bound: bytes buffered while the disk accepts no writes. */
 const WAITING_BYTES_MAX = 64 << 20;
+/** Bound: the same for events with large lists, several of which may be finished at once. */
+const LONG_BYTES_MAX = 512 << 20;
 const RETRY_MS = 1_000;
 /** Bound: how long events are gathered in `batch` mode; one write costs as much as ten events. */
 const GATHER_MS = 10;
 
 type Kept = (isKept: boolean) => void;
 
-/** Writes in the order in which events come. */
+/** The line of a ChunkedEvent. */
+interface LongLine {
+  readonly chunks: readonly Buffer[];
+  readonly bytes: number;
+  readonly kept: Kept;
+}
+
+/** Writes in the order in which events come, but one with a large list after the others that wait. */
 export class AuditLogBackend implements AuditSink {
   readonly #settings: AuditLogSettings;
   readonly #file: RotatingFile | undefined;
@@ -48,6 +57,8 @@ export class AuditLogBackend implements AuditSink {
   #beingWritten = 0;
   /** In strict mode, the waiter of each line. */
   readonly #kept: Kept[] = [];
+  /** Never copied, and never written synchronously. */
+  readonly #longLines: LongLine[] = [];
   #isDue = false;
   /** Ends the gathering, or the pause after a failure. */
   #timer: Timer | undefined;
@@ -67,16 +78,10 @@ export class AuditLogBackend implements AuditSink {
     this.#track(this.#file.append(Buffer.alloc(0)).catch(() => {}));
   }
 
-  write(event: string): boolean | Promise<boolean> {
-    const { mode, bufferEvents, format } = this.#settings;
-    const isFull = mode === "batch" && this.#lines.count - this.#beingWritten >= bufferEvents;
-    if (isFull || this.#lines.length >= WAITING_BYTES_MAX) {
-      this.#lost.overflowed();
-      return false;
-    }
-    this.#lines.add(format === "legacy" ? legacyLine(event) : escapeControlCharacters(event, "json"));
-    this.#start();
-    return mode !== "blocking-strict" || new Promise((kept) => this.#kept.push(kept));
+  write(event: AuditEvent): boolean | Promise<boolean> {
+    if (this.#settings.format === "legacy") return this.#writeLine(legacyLine(event));
+    if (typeof event !== "string") return this.#writeLongLine(event);
+    return this.#writeLine(escapeControlCharacters(event, "json"));
   }
 
   /** Resolves once the buffer is flushed, or can't be. */
@@ -86,8 +91,37 @@ export class AuditLogBackend implements AuditSink {
     this.#isDue = false;
     this.#track(this.#flush());
     while (this.#writing) await this.#writing;
-    if (this.#failed) this.#lost.leftAtStop(this.#release(this.#lines.length, false));
+    if (this.#failed) this.#lost.leftAtStop(this.#giveUp(this.#lines.length, this.#longLines.length));
     await this.#file?.close();
+  }
+
+  get #isWaiting(): boolean {
+    return this.#lines.count > 0 || this.#longLines.length > 0;
+  }
+
+  #writeLine(line: string): boolean | Promise<boolean> {
+    const { mode, bufferEvents } = this.#settings;
+    const isFull = mode === "batch" && this.#lines.count - this.#beingWritten >= bufferEvents;
+    if (isFull || this.#lines.length >= WAITING_BYTES_MAX) {
+      this.#lost.overflowed();
+      return false;
+    }
+    this.#lines.add(line);
+    this.#start();
+    return mode !== "blocking-strict" || new Promise((kept) => this.#kept.push(kept));
+  }
+
+  #writeLongLine({ head, chunks: items, tail }: ChunkedEvent): boolean | Promise<boolean> {
+    if (this.#longLines.reduce((sum, { bytes }) => sum + bytes, 0) >= LONG_BYTES_MAX) {
+      this.#lost.overflowed();
+      return false;
+    }
+    const encoded = (json: string) => Buffer.from(escapeControlCharacters(json, "json"));
+    const chunks = [encoded(head), ...items, encoded(`${tail}\n`)];
+    const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
+    const outcome = new Promise<boolean>((kept) => this.#longLines.push({ chunks, bytes, kept }));
+    this.#start();
+    return this.#settings.mode !== "blocking-strict" || outcome;
   }
 
   #start(): void {
@@ -107,26 +141,32 @@ export class AuditLogBackend implements AuditSink {
     if (this.#settings.mode !== "batch" && !this.#failed && this.#file) {
       this.#release(this.#file.appendNow(this.#lines.view()), true);
     }
-    if (this.#lines.count > 0) this.#track(this.#flush());
+    if (this.#isWaiting) this.#track(this.#flush());
   };
 
   #track(writing: Promise<unknown>): void {
     this.#writing = writing.then(() => {
       this.#writing = undefined;
-      if (this.#lines.count > 0) this.#start();
+      if (this.#isWaiting) this.#start();
     });
   }
 
   /** Writes the lines that are there now. */
   async #flush(): Promise<void> {
+    if (!this.#isWaiting) return;
     let left = this.#lines.length;
-    if (left === 0) return;
+    let longLeft = this.#longLines.length;
     this.#beingWritten = this.#lines.count;
     try {
       while (left > 0) {
         const bytes = await this.#append(this.#lines.view().subarray(0, left));
         this.#beingWritten -= this.#release(bytes, true);
         left -= bytes;
+      }
+      for (; longLeft > 0; longLeft--) {
+        const { chunks, bytes } = this.#longLines[0]!;
+        await (this.#file?.appendChunks(chunks, bytes) ?? this.#append(Buffer.concat(chunks)));
+        this.#longLines.shift()!.kept(true);
       }
       if (this.#failed) this.#log("info", "audit events are written again", { path: this.#settings.path });
       this.#failed = false;
@@ -136,7 +176,7 @@ export class AuditLogBackend implements AuditSink {
         this.#log("error", "audit events can't be written", { path, error: messageOf(error) });
       this.#failed = true;
       // Waiters are notified of the failure; events without a waiter are retried.
-      if (mode === "blocking-strict") this.#lost.add(this.#release(left, false));
+      if (mode === "blocking-strict") this.#lost.add(this.#giveUp(left, longLeft));
     }
     this.#beingWritten = 0;
   }
@@ -146,6 +186,12 @@ export class AuditLogBackend implements AuditSink {
     const events = this.#lines.drop(bytes);
     for (const tell of this.#kept.splice(0, events)) tell(isKept);
     return events;
+  }
+
+  /** Releases the first bytes and the first long lines as lost; returns the number of events. */
+  #giveUp(bytes: number, longLines: number): number {
+    for (const { kept } of this.#longLines.splice(0, longLines)) kept(false);
+    return this.#release(bytes, false) + longLines;
   }
 
   /** Resolves with the bytes of the lines that were written whole. */

@@ -6,7 +6,7 @@ import { Audit } from "./audit.ts";
 import { AuditMetrics } from "./audit-metrics.ts";
 import { AuditPolicy } from "./audit-policy.ts";
 import type { AuditSink } from "./audit-record.ts";
-import { truncatedEvent } from "./event-forms.ts";
+import { type AuditEvent, truncatedEvent } from "./event-forms.ts";
 import { AuditLogBackend, type AuditLogSettings } from "./log-backend.ts";
 import { AuditWebhookBackend, type AuditWebhookSettings } from "./webhook-backend.ts";
 
@@ -72,7 +72,7 @@ function sinkOf(
 
 function writeToAll(
   backends: readonly AuditSink[],
-  event: string,
+  event: AuditEvent,
   previous: Promise<boolean> | undefined,
 ): boolean | Promise<boolean> {
   const kept = backends.map((backend) => backend.write(event, previous));

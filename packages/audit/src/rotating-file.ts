@@ -39,9 +39,7 @@ export class RotatingFile {
    * up. Rejects with the file system's error if not one was, and may be tried again then.
    */
   async append(lines: Buffer): Promise<number> {
-    const file = await this.#open(lines.length);
-    if (this.#isTorn) await file.write(LINE_END);
-    this.#isTorn = false;
+    const file = await this.#openAtLineStart(lines.length);
     let whole = 0;
     for (let at = 0; whole === 0 && at < lines.length; ) {
       at += (await file.write(lines, at)).bytesWritten;
@@ -60,6 +58,16 @@ export class RotatingFile {
     } catch {
       return 0;
     }
+  }
+
+  /** Appends one line of `bytes` without copying it. Rejects unless all is written; may be tried again. */
+  async appendChunks(chunks: readonly Buffer[], bytes: number): Promise<void> {
+    const file = await this.#openAtLineStart(bytes);
+    // Safety: one system call, so that no line of another process gets between the chunks.
+    const { bytesWritten } = await file.writev(chunks);
+    if (bytesWritten === bytes) return;
+    this.#isTorn = true;
+    throw new Error(`only ${bytesWritten} of ${bytes} bytes were written`);
   }
 
   /** Also finishes compressing. */
@@ -88,6 +96,13 @@ export class RotatingFile {
 
   #stat(): Promise<Stats | undefined> {
     return stat(this.#path).catch(() => undefined);
+  }
+
+  async #openAtLineStart(length: number): Promise<FileHandle> {
+    const file = await this.#open(length);
+    if (this.#isTorn) await file.write(LINE_END);
+    this.#isTorn = false;
+    return file;
   }
 
   /** Another process may have begun a new file: lines go to the one that has the name now. */

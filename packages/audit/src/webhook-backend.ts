@@ -11,6 +11,7 @@ import type Bottleneck from "bottleneck";
 import PQueue from "p-queue";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
+import { type AuditEvent, CHUNK_LENGTH, eventBytes } from "./event-forms.ts";
 import { LostEvents } from "./lost-events.ts";
 
 /** Plain data: the flags --audit-webhook-*. */
@@ -31,7 +32,7 @@ export interface AuditWebhookSettings {
 }
 
 const LIST_HEAD = '{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[';
-/** Bound: a batch is one string, and 400 large lists would be more than a string can hold. */
+/** Bound: 400 large lists in one call would be more than a webhook can take. */
 const BATCH_BYTES_MAX = 64 << 20;
 /** Bound: batches that are being sent or wait for a retry. Those beyond it count against the buffer. */
 const SENDING_BYTES_MAX = 128 << 20;
@@ -41,6 +42,24 @@ const TRIES_MAX = 5;
 const TIMEOUT_MS = 30_000;
 const CLOSE_MS = 5_000;
 
+/** The body of a call: one string, or chunks if it is large. */
+function eventList(batch: readonly AuditEvent[]): string | (string | Buffer)[] {
+  const chunks: (string | Buffer)[] = [];
+  let text = LIST_HEAD;
+  for (const [index, event] of batch.entries()) {
+    if (index > 0) text += ",";
+    if (typeof event === "string") text += event;
+    else {
+      chunks.push(text + event.head, ...event.chunks);
+      text = event.tail;
+    }
+    if (text.length < CHUNK_LENGTH) continue;
+    chunks.push(text);
+    text = "";
+  }
+  return chunks.length === 0 ? `${text}]}` : [...chunks, `${text}]}`];
+}
+
 /** Sends to one webhook. */
 export class AuditWebhookBackend implements AuditSink {
   readonly #settings: AuditWebhookSettings;
@@ -49,7 +68,7 @@ export class AuditWebhookBackend implements AuditSink {
   readonly #log: Log;
   readonly #calls = new PQueue({ concurrency: CALLS_MAX });
   readonly #pace: Bottleneck;
-  #events: string[] = [];
+  #events: AuditEvent[] = [];
   #eventBytes = 0;
   #timer: Timer | undefined;
   /** The events of finished batches that count against the buffer. */
@@ -82,7 +101,7 @@ export class AuditWebhookBackend implements AuditSink {
     );
   }
 
-  write(event: string, previous?: Promise<boolean>): boolean | Promise<boolean> {
+  write(event: AuditEvent, previous?: Promise<boolean>): boolean | Promise<boolean> {
     const { mode, bufferEvents, batchEvents, batchWaitMs, batchBytesMax = BATCH_BYTES_MAX } = this.#settings;
     if (mode !== "batch") {
       const post = () => this.#post([event]);
@@ -92,7 +111,7 @@ export class AuditWebhookBackend implements AuditSink {
       this.#lost.overflowed();
       return false;
     }
-    const bytes = Buffer.byteLength(event);
+    const bytes = eventBytes(event);
     if (this.#eventBytes + bytes > batchBytesMax) this.#sendBatch();
     this.#eventBytes += bytes;
     this.#events.push(event);
@@ -133,7 +152,7 @@ export class AuditWebhookBackend implements AuditSink {
   }
 
   /** Compat: as in kube-apiserver, a batch leaves the buffer once the rate limit lets it go. */
-  async #deliver(batch: readonly string[], bytes: number): Promise<boolean> {
+  async #deliver(batch: readonly AuditEvent[], bytes: number): Promise<boolean> {
     this.#buffered += batch.length;
     await this.#pace.schedule(async () => {});
     this.#sendingBytes += bytes;
@@ -145,7 +164,7 @@ export class AuditWebhookBackend implements AuditSink {
     return isSent;
   }
 
-  async #sendWithTries(batch: readonly string[]): Promise<boolean> {
+  async #sendWithTries(batch: readonly AuditEvent[]): Promise<boolean> {
     for (let tries = 1; ; tries++) {
       const isLast = tries >= TRIES_MAX || (tries > 1 && this.#isClosing);
       if (await this.#calls.add(() => this.#post(batch, !isLast))) return true;
@@ -166,9 +185,9 @@ export class AuditWebhookBackend implements AuditSink {
     });
   }
 
-  async #post(batch: readonly string[], isTriedAgain = false): Promise<boolean> {
+  async #post(batch: readonly AuditEvent[], isTriedAgain = false): Promise<boolean> {
     if (this.#isClosed) return false;
-    const list = `${LIST_HEAD}${batch.join(",")}]}`;
+    const list = eventList(batch);
     try {
       // Compat: collectors respond with "ok" or a page; the status alone says whether they have the events.
       const { status } = await this.#client.exchange(list, { timeoutMs: TIMEOUT_MS });

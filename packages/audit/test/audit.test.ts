@@ -4,7 +4,10 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
+import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import type { AccessAttributes, UserInfo } from "@quorate/auth";
 import { type Clock, ManualClock, SystemClock, silent } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
@@ -13,6 +16,7 @@ import test from "ava";
 import { Audit } from "../src/audit.ts";
 import { AuditPolicy } from "../src/audit-policy.ts";
 import type { AuditedRequest } from "../src/audit-record.ts";
+import type { AuditEvent } from "../src/event-forms.ts";
 import { type AuditSettings, openAudit } from "../src/open-audit.ts";
 
 const jane: UserInfo = { name: "jane", uid: "", groups: ["dev"], extra: {} };
@@ -333,6 +337,48 @@ test("a list that is too large is recorded without its body, and is not read to 
   const plain = { ...secret, metadata: { name: "s" } };
   t.deepEqual((await recorded(secret, 2, 100)).responseObject.items, [plain, plain]);
 });
+
+const LARGE_ITEMS = ["\u202e", "😀", "x", "y"].map((mark) => ({ text: mark.padEnd(700_000, "z") }));
+const LARGE_LIST = { kind: "List", apiVersion: "v1", metadata: {} };
+
+async function recordLargeList(audit: Audit): Promise<boolean> {
+  const record = audit.begin(requestOf({ userAgent: "\u202e" }))!;
+  await record.respondedWithList(LARGE_LIST, Readable.from(LARGE_ITEMS), 0);
+  return record.reached("ResponseComplete");
+}
+
+test("a large list reaches its sink in chunks, never as one string", async (t) => {
+  const events: AuditEvent[] = [];
+  const sink = { write: (event: AuditEvent) => events.push(event) > 0 };
+  const audit = new Audit(AuditPolicy.from(policy({ level: "RequestResponse" })), sink, new ManualClock());
+  await recordLargeList(audit);
+  t.like(events[0], { chunks: { length: 2 } });
+});
+
+for (const truncates of ["log", "webhook"]) {
+  test(`a large list is whole in one backend while the ${truncates} truncates it`, async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));
+    t.teardown(() => rm(folder, { recursive: true }));
+    let sent: unknown;
+    const server = createServer(async (request, response) => {
+      [sent] = ((await json(request)) as { items: unknown[] }).items;
+      response.end();
+    });
+    t.teardown(() => server.close().closeAllConnections());
+    const limitOf = (name: string) => (name === truncates ? { eventBytesMax: 2_000 } : {});
+    const path = join(folder, "log");
+    const log = { ...LIMITS, path, mode: "blocking-strict", bufferEvents: 1, ...limitOf("log") } as const;
+    const webhook = { ...(await webhookAt(server)), mode: "blocking-strict", ...limitOf("webhook") } as const;
+    const { audit, close } = open({ log, webhook }, new SystemClock(), "RequestResponse");
+    t.teardown(close);
+    t.true(await recordLargeList(audit));
+    const line = await readFile(path, "utf8");
+    t.false(line.includes("\u202e"));
+    const [short, whole] = truncates === "log" ? [JSON.parse(line), sent] : [sent, JSON.parse(line)];
+    t.like(short, { responseObject: undefined, annotations: { "audit.k8s.io/truncated": "true" } });
+    t.true(isDeepStrictEqual(whole.responseObject, { ...LARGE_LIST, items: LARGE_ITEMS }));
+  });
+}
 
 test("a list is read no further than a backend keeps it", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));

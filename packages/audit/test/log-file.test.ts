@@ -114,3 +114,25 @@ test("a log that can't be written is reported once, and so are the events lost a
   await promisify(execFile)("bash", ["-c", limited, process.execPath, script]);
   t.deepEqual(await eventsIn(folder), eventsUpTo(30));
 });
+
+test("a list of more than the buffer's size displaces no other event", async (t) => {
+  const { path, lost, open } = await setUp(t);
+  const backend = open({ bytesMax: 0 });
+  const chunks = Array<Buffer>(65).fill(Buffer.alloc(1 << 20, " "));
+  const kept = [backend.write({ head: "[", chunks, tail: "]" }), backend.write("1")];
+  t.deepEqual(await Promise.all(kept), [true, true]);
+  await backend.close();
+  const lines = (await readFile(path, "latin1")).trimEnd().split("\n");
+  t.deepEqual([lines.map((line) => JSON.parse(line)), lost.value], [[1, []], 0]);
+});
+
+for (const mode of ["blocking", "blocking-strict"] as const) {
+  test(`a large list that can't be written is counted as lost (${mode})`, async (t) => {
+    const { path, lost, open } = await setUp(t);
+    await mkdir(path);
+    const backend = open({ mode, bytesMax: 0 });
+    t.is(await backend.write({ head: "[", chunks: [Buffer.from("1")], tail: "]" }), mode === "blocking");
+    await backend.close();
+    t.is(lost.value, 1);
+  });
+}

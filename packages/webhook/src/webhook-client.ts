@@ -7,6 +7,7 @@ import { goQuote, parseSentJson } from "@quorate/object";
 import { countFailure, countRequest } from "./client-counts.ts";
 import { type CredentialSettings, CredentialSource, type Credentials } from "./credential-source.ts";
 import { decodeBody, isEncoded } from "./decode-body.ts";
+import type { HttpPayload } from "./http/connection.ts";
 import { ConnectionPool } from "./http/connection-pool.ts";
 import { addressOf, findProxy, type ProxyAddress, parseProxy } from "./http/find-proxy.ts";
 import { type Connect, connectByHttp } from "./http/http-proxy.ts";
@@ -139,7 +140,7 @@ export class WebhookClient {
    * The response, whatever its status: redirects within the server are followed, gzip and YAML are decoded.
    * Rejects with a TransportError where there is none. Without a body the request is a GET.
    */
-  async exchange(body: string | undefined, options: ExchangeOptions): Promise<HttpResponse> {
+  async exchange(body: HttpPayload | undefined, options: ExchangeOptions): Promise<HttpResponse> {
     const { timeoutMs, responseBytesMax: bodyBytesMax = RESPONSE_BYTES_MAX, traceparent } = options;
     const endsAt = performance.now() + timeoutMs;
     const pending = this.#credentials.get();
@@ -150,7 +151,7 @@ export class WebhookClient {
     let [path, isPost] = [options.path ?? this.path, body !== undefined];
     for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
       const head = `${this.#isForwarded ? this.origin : ""}${path} HTTP/1.1\r\n${headers}`;
-      const request = isPost ? `POST ${head}${contentHeaders(body!)}\r\n${body}` : `GET ${head}\r\n`;
+      const request = isPost ? postRequest(head, body!) : `GET ${head}\r\n`;
       const leftMs = Math.max(1, endsAt - performance.now());
       const method = isPost ? "POST" : "GET";
       let response: HttpResponse;
@@ -193,8 +194,11 @@ export class WebhookClient {
   }
 }
 
-function contentHeaders(body: string): string {
-  return `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n`;
+function postRequest(head: string, body: HttpPayload): HttpPayload {
+  const isText = typeof body === "string";
+  const bytes = isText ? Buffer.byteLength(body) : body.reduce((sum, one) => sum + Buffer.byteLength(one), 0);
+  const start = `POST ${head}content-type: application/json\r\ncontent-length: ${bytes}\r\n\r\n`;
+  return isText ? start + body : [start, ...body];
 }
 
 /** Leaves out those without a value. Throws CodedError `WEBHOOK_FAILED` for what no header can carry. */

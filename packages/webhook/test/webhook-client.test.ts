@@ -59,6 +59,15 @@ test("responses are read however they are sent, and the connection is kept where
   t.is(given.sockets.length, 2, "one is kept for four requests, and closed by its server's wish");
 });
 
+test("a connection is not reused while chunks of its last request are unsent", async (t) => {
+  const given = await peer(t, (socket, request) => {
+    if (request.includes("POST")) socket.write(`${head}content-length: 2\r\n\r\n{}`);
+  });
+  t.is((await given.client.exchange(Array(10_000).fill(" "), { timeoutMs: 10_000 })).status, 200);
+  t.is((await ask(given)).status, 200);
+  t.is(given.sockets.length, 2);
+});
+
 test("a kept connection that its server has closed costs no request", async (t) => {
   const given = await peer(t, (socket) => socket.write(`${head}content-length: 2\r\n\r\n{}`));
   await ask(given);

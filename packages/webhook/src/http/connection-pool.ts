@@ -13,7 +13,7 @@ import type Bottleneck from "bottleneck";
 import { loadBottleneck } from "../load-bottleneck.cjs";
 import { checkSubjectAltNames } from "../server-identity.ts";
 import { contextOf, systemContext } from "../tls-context.ts";
-import { Connection, type ConnectionEvents } from "./connection.ts";
+import { Connection, type ConnectionEvents, type HttpPayload } from "./connection.ts";
 import { type Connect, hostPort } from "./http-proxy.ts";
 import type { HttpResponse } from "./response-reader.ts";
 import { TransportError, transportError } from "./transport-error.ts";
@@ -55,7 +55,7 @@ const SPARING_MS = 20;
 
 /** A request in flight. */
 interface Exchange {
-  readonly request: string;
+  readonly request: HttpPayload;
   readonly bodyBytesMax: number;
   readonly begunAt: number;
   readonly resolve: (response: HttpResponse) => void;
@@ -111,7 +111,7 @@ export class ConnectionPool {
    * Sends a request and resolves with the complete response of any status. Rejects with a TransportError. If
    * the server closes a reused connection just then, the request is retried once on another.
    */
-  exchange(request: string, { timeoutMs, bodyBytesMax }: ExchangeLimits): Promise<HttpResponse> {
+  exchange(request: HttpPayload, { timeoutMs, bodyBytesMax }: ExchangeLimits): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#waiting.delete(exchange);

@@ -12,6 +12,9 @@ export interface ConnectionEvents {
   closed(connection: Connection): void;
 }
 
+/** A request or its body. Other work runs between the chunks of a large one. */
+export type HttpPayload = string | readonly (string | Buffer)[];
+
 /** Receives the result of a request, once. */
 export interface Outcome {
   readonly responded: (response: HttpResponse) => void;
@@ -31,6 +34,7 @@ export class Connection {
   #outcome: Outcome | undefined;
   #isSettled = false;
   #isUsed = false;
+  #hasUnsentChunks = false;
   isOpen = false;
 
   /** `ready`: the event with which the socket can be written to. */
@@ -63,12 +67,13 @@ export class Connection {
   }
 
   /** Sends a request; the connection must be open and idle. */
-  carry(request: string, bodyBytesMax: number, outcome: Outcome): void {
+  carry(request: HttpPayload, bodyBytesMax: number, outcome: Outcome): void {
     this.#reader = new ResponseReader(bodyBytesMax);
     this.#outcome = outcome;
     this.#socket.setTimeout(0);
     this.#socket.ref();
-    this.#socket.write(request);
+    if (typeof request === "string") this.#socket.write(request);
+    else this.#writeChunks(request, 0);
   }
 
   /** Waits for the next request, without keeping the process alive. */
@@ -94,6 +99,13 @@ export class Connection {
     this.#outcome = undefined;
     this.#socket.destroy();
     this.#watch.closed(this);
+  }
+
+  #writeChunks(chunks: Exclude<HttpPayload, string>, at: number): void {
+    this.#hasUnsentChunks = at + 1 < chunks.length;
+    this.#socket.write(chunks[at]!, (error) => {
+      if (!error && at + 1 < chunks.length) setImmediate(() => this.#writeChunks(chunks, at + 1));
+    });
   }
 
   #take(piece: Buffer): void {
@@ -127,7 +139,8 @@ export class Connection {
     const outcome = this.#outcome;
     this.#outcome = undefined;
     this.#isUsed = true;
-    outcome?.responded(response);
+    // Safety: after an early response, the next request would get between the chunks of this one.
+    outcome?.responded(this.#hasUnsentChunks ? { ...response, isKeepAlive: false } : response);
   }
 
   #fail(error: unknown): void {
