@@ -9,7 +9,7 @@ import { ApiClient } from "@quorate/client/api-client";
 import { findCluster } from "@quorate/client/find-cluster";
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
-import { reverted } from "../src/commands/undo/kind-rules.ts";
+import { reverted, withDataFirst } from "../src/commands/undo/kind-rules.ts";
 import { runUndo } from "../src/commands/undo/run-undo.ts";
 import { listCertificates, recordIssued, revoke, unrevoke } from "../src/commands/user/user-certificates.ts";
 import { startControlPlane } from "../src/index.ts";
@@ -149,6 +149,75 @@ test("what a Pod controls is left out with the Pod", async (t) => {
   await remove(`${MAPS}/a`, `${at}/persistentvolumeclaims/a`);
   t.regex(await undo("cm/a", { toRevision }), /skip +1 persistentvolumeclaims/);
   t.is(await statusOf(`${at}/persistentvolumeclaims/a`), 404);
+});
+
+test("claims and Secrets exist before the owner whose controller would create others", async (t) => {
+  const at = "/api/v1/namespaces/db";
+  const sets = "/apis/apps/v1/namespaces/db/statefulsets";
+  await admin.call("POST", "/api/v1/namespaces", { metadata: { name: "db" } });
+  const labels = { app: "db" };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "a", image: "a" }] } };
+  const spec = { selector: { matchLabels: labels }, template };
+  const owner = await admin.call("POST", sets, { metadata: { name: "db" }, spec });
+  const { apiVersion, kind } = owner;
+  const ownerReferences = [{ apiVersion, kind, name: "db", uid: owner.metadata.uid, controller: true }];
+  const metadata = { name: "db", ownerReferences };
+  await admin.call("POST", `${at}/secrets`, { metadata, stringData: { password: "generated" } });
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  await admin.call("POST", `${at}/persistentvolumeclaims`, {
+    metadata,
+    spec: { ...claim, volumeName: "db" },
+  });
+  await remove(at);
+  const print = (line: string) => {
+    if (line === "statefulset/db created") throw new Error("interrupted");
+  };
+  await t.throwsAsync(undo("ns/db", { print }), { message: "interrupted" });
+  const paths = [`${at}/secrets/db`, `${at}/persistentvolumeclaims/db`];
+  for (const path of paths) t.is(await statusOf(path), 200);
+  await undo("ns/db");
+  const { uid } = (await admin.call("GET", `${sets}/db`)).metadata;
+  for (const path of paths) {
+    t.like((await admin.call("GET", path)).metadata.ownerReferences, [{ uid, controller: true }]);
+  }
+  t.regex(await undo("ns/db"), /claim\/db was created again.* its earlier volume db\.\nNothing to undo/);
+});
+
+test("a Secret never moves ahead of its namespace, nor a token Secret ahead of its account", (t) => {
+  const item = (plural: string, type?: string) => ({
+    resource: { group: "", apiVersion: "v1", kind: "", isNamespaced: true, plural },
+    object: { metadata: {}, type } as unknown as KubernetesObject,
+  });
+  const [tenant, namespace, owner, account] = ["tenants", "namespaces", "dbs", "serviceaccounts"].map((one) =>
+    item(one),
+  );
+  const [token, password] = [item("secrets", "kubernetes.io/service-account-token"), item("secrets")];
+  t.deepEqual(withDataFirst([tenant!, namespace!, owner!, account!, token, password]), [
+    ...[tenant, namespace, password],
+    ...[owner, account, token],
+  ]);
+});
+
+test("a Pod comes back with the selectors that its label keys had given it", async (t) => {
+  const at = "/api/v1/namespaces/default";
+  await plane.until(async () => (await statusOf(`${at}/serviceaccounts/default`)) === 200);
+  const own = { key: "tier", operator: "In", values: ["web"] };
+  const term = { topologyKey: "zone", labelSelector: { matchExpressions: [own] }, matchLabelKeys: ["a"] };
+  const terms = {
+    requiredDuringSchedulingIgnoredDuringExecution: [{ ...term, mismatchLabelKeys: ["b", "tier"] }],
+    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }],
+  };
+  const pod = await admin.call("POST", `${at}/pods`, {
+    metadata: { name: "spread", labels: { a: "1", b: "2" } },
+    spec: {
+      containers: [{ name: "a", image: "a" }],
+      affinity: { podAffinity: terms, podAntiAffinity: terms },
+      topologySpreadConstraints: [{ ...term, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }],
+    },
+  });
+  await remove(`${at}/pods/spread`);
+  await undo("pod/spread");
+  t.deepEqual((await admin.call("GET", `${at}/pods/spread`)).spec, pod.spec);
 });
 
 test("undo says what it can't bring back: a Pod's spec, and what a deletion had already taken", async (t) => {

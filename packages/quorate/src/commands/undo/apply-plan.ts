@@ -75,7 +75,7 @@ export async function applyPlan(api: UndoApi, plan: Plan, report: (line: string)
       written.push(step);
     });
   }
-  // Only now are the uids of owners in a cycle known.
+  // Only now are the uids of all owners known: of those in a cycle, and of claims and Secrets.
   for (const step of written) await attempt(step, () => mend(api, step, plan));
   return failed.size;
 }

@@ -7,7 +7,7 @@ import { type Item, type Resource, resourceName, type UndoApi } from "./undo-api
 
 /** What the search found. */
 export interface FoundObjects {
-  /** In the order of writing: every owner before its dependents. */
+  /** In the order of planning: every owner before its dependents. */
   readonly items: readonly Item[];
   /** The target itself; of a Helm release, its Secrets. */
   readonly roots: readonly Item[];

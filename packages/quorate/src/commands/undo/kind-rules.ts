@@ -9,6 +9,7 @@ import {
   objectJson,
   objectsIn,
   stringIn,
+  stringsIn,
 } from "@quorate/object";
 import { type Item, resourceName } from "./undo-api.ts";
 
@@ -45,6 +46,22 @@ const BINDING_ANNOTATIONS = /^(pv\.kubernetes\.io\/(bind-completed|bound-by-cont
 export function rankOf({ resource }: Item): number {
   const rank = FIRST.indexOf(resourceName(resource) === CRDS ? CRDS : resource.plural);
   return rank >= 0 ? rank : FIRST.length + Number(LAST.test(resource.plural));
+}
+
+/**
+ * Safety: a controller that misses its claim or Secret creates an empty claim or another password. So these
+ * move ahead of their owners, to the end of what workloads need; their owner references are set afterwards.
+ */
+export function withDataFirst<Step extends Item>(steps: readonly Step[]): Step[] {
+  const namespace = steps.findLastIndex(({ resource }) => resourceName(resource) === "namespaces");
+  const owner = steps.findIndex((step, at) => at > namespace && rankOf(step) >= FIRST.length);
+  if (owner < 0) return [...steps];
+  // Compat: a token Secret that precedes its service account is deleted.
+  const holdsData = ({ resource, object }: Item) =>
+    /^(secrets|persistentvolumeclaims)$/.test(resourceName(resource)) &&
+    fieldOf(object, "type") !== TOKEN_TYPE;
+  const rest = steps.slice(owner);
+  return [...steps.slice(0, owner), ...rest.filter(holdsData), ...rest.filter((step) => !holdsData(step))];
 }
 
 /** The reference to the object's controller. */
@@ -88,6 +105,27 @@ function withoutServerFields(past: KubernetesObject): KubernetesObject {
   return object as unknown as KubernetesObject;
 }
 
+/** Compat: a Pod's creation merges label keys into their selectors, and rejects a key given twice. */
+function unmergeLabelKeys(spec: JsonObject, labels: Readonly<Record<string, string>>): void {
+  const terms = ["podAffinity", "podAntiAffinity"].flatMap((name) => {
+    const affinity = objectIn(objectIn(spec, "affinity"), name);
+    const preferred = objectsIn(affinity, "preferredDuringSchedulingIgnoredDuringExecution");
+    const required = objectsIn(affinity, "requiredDuringSchedulingIgnoredDuringExecution");
+    return [...required, ...preferred.map((one) => objectIn(one, "podAffinityTerm"))];
+  });
+  for (const term of [...terms, ...objectsIn(spec, "topologySpreadConstraints")]) {
+    const selector = objectIn(term, "labelSelector");
+    const expressions = [...objectsIn(selector, "matchExpressions")];
+    for (const [field, operator] of Object.entries({ matchLabelKeys: "In", mismatchLabelKeys: "NotIn" })) {
+      for (const key of stringsIn(term, field).filter((one) => Object.hasOwn(labels, one))) {
+        const at = expressions.findLastIndex((one) => one.key === key && one.operator === operator);
+        if (at >= 0) expressions.splice(at, 1);
+      }
+    }
+    if (selector.matchExpressions) selector.matchExpressions = expressions;
+  }
+}
+
 /** The object to create in place of a deleted one; `notes` receives what will differ. */
 export function recreated(item: Item, notes: string[]): KubernetesObject {
   const object = withoutServerFields(item.object);
@@ -107,6 +145,7 @@ export function recreated(item: Item, notes: string[]): KubernetesObject {
       break;
     case "pods":
       delete spec.ephemeralContainers;
+      unmergeLabelKeys(spec, labels);
       if (!objectJson(item.object.metadata.managedFields ?? []).includes('"f:nodeName"'))
         delete spec.nodeName;
       break;

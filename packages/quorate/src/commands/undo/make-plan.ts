@@ -6,7 +6,7 @@ import { CodedError } from "@quorate/base";
 import { type JsonObject, type KubernetesObject, objectIn, stringIn } from "@quorate/object";
 import { changesOf } from "../history/object-changes.ts";
 import type { FoundObjects } from "./find-objects.ts";
-import { controllerOf, RENEWED, reasonToSkip, recreated, reverted } from "./kind-rules.ts";
+import { controllerOf, RENEWED, reasonToSkip, recreated, reverted, withDataFirst } from "./kind-rules.ts";
 import { type Item, MANAGER, nameOf, pathOf, resourceName, type UndoApi } from "./undo-api.ts";
 
 /** One object's part of a plan. `mend` sets only owner references and managedFields. */
@@ -82,6 +82,11 @@ export async function makePlan(
       continue;
     }
     plan.uids.set(uid, current.metadata.uid);
+    const volume = resourceName(resource) === "persistentvolumeclaims" && stringIn(past.spec, "volumeName");
+    if (volume && stringIn(current.spec, "volumeName") !== volume) {
+      const why = `was created again, and stays as it is: it is not bound to its earlier volume ${volume}`;
+      plan.warnings.push(`${nameOf(item, namespace)} ${why}.`);
+    }
     const object = reverted(item, current);
     const changesFrom = (before: unknown, after: unknown) =>
       reverts(item, current) ? changesOf(before as JsonObject, after as JsonObject) : [];
@@ -104,7 +109,7 @@ export async function makePlan(
       plan.steps.push({ action: "mend", resource, past, object: current, notes });
     }
   }
-  return plan;
+  return { ...plan, steps: withDataFirst(plan.steps) };
 }
 
 async function findCurrent(
