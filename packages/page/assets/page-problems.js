@@ -111,7 +111,7 @@ function backupProblems(members, { name, backup }) {
   const { url, until, problem } = backup;
   const reach = until
     ? `It can restore up to ${new Date(until).toISOString()}.`
-    : "It can restore nothing yet.";
+    : "No restorable moment is known.";
   const advice = `${reach} Check that ${name} can write to \`${url}\`; uploads resume by themselves.`;
   return [{ tone: "bad", title: `The backup is behind or failing: ${problem}`, advice }];
 }

@@ -129,8 +129,9 @@ export class ContinuousBackup implements LogBackup {
     const hasLed = this.#isLeader && Date.now() - this.#followedAt > TAKE_OVER_MS;
     const now = hasLed || this.#problems.has("upload") ? Date.now() : this.#headReadAt;
     const lagMs = Math.max(0, now - (head?.until ?? this.#openedAt));
+    const isFirst = !head && this.#headReadAt !== 0;
     const late = this.#isLeader
-      ? `${head ? "uploads are" : "the first snapshot is"} slow or the bucket does not respond`
+      ? `${isFirst ? "the first snapshot is" : "uploads are"} slow or the bucket does not respond`
       : "the leader does not keep up, or has no --backup-url or another one";
     return {
       url: this.#repository.bucket.url,

@@ -60,7 +60,7 @@ function renderBackup(members: readonly ShownStatus[]): string {
   const { url, until, revision, lagMs, problem } = shown;
   const reach =
     until === undefined
-      ? "nothing can be restored yet"
+      ? "no restorable moment is known"
       : `${(lagMs / 1000).toFixed(1)} s behind, up to revision ${revision}`;
   const lines = [`Backup to ${url}: ${reach}${problem ? `; PROBLEM: ${problem}` : ""}`];
   for (const { name, role, backup } of members) {
