@@ -28,6 +28,7 @@ import {
   parseInitialCluster,
 } from "@quorate/replica";
 import { inspectBackup, type ReadOptions, readBackupFile } from "./backup-file.ts";
+import { bumpPast } from "./revision-bump.ts";
 
 /** A state to restore. */
 export interface RestoreSource {
@@ -131,15 +132,21 @@ export async function checkStopped(path: string): Promise<void> {
   await directory?.close();
 }
 
-/** Reads a backup file once to verify it. Rejects with BACKUP_DAMAGED. */
+/**
+ * Reads a backup file once to verify it. The default bump passes `seenRevision`, that of the cluster which is
+ * replaced. Rejects with BACKUP_DAMAGED.
+ */
 export async function fileSource(
   file: string,
-  options: ReadOptions & { readonly bumpRevision?: number },
+  options: ReadOptions & { readonly bumpRevision?: number; readonly seenRevision?: number },
 ): Promise<RestoreSource> {
   const { hash, revision, records } = await inspectBackup(file, options);
-  const { bumpRevision } = options;
+  const bumpRevision = options.bumpRevision ?? bumpPast(revision, options.seenRevision);
+  // Safety: members at different revisions must not form one cluster. Compat: with the default bump, the IDs
+  // are those that earlier releases give.
+  const bump = bumpRevision === RESTORE_REVISION_BUMP ? "" : `/${bumpRevision}`;
   return {
-    identity: `${hash}/${revision}/${records}`,
+    identity: `${hash}/${revision}/${records}${bump}`,
     records: () => readBackupFile(file, options),
     bumpRevision,
   };

@@ -1,6 +1,6 @@
 /** Moves the directory of a member that does not run out of the way: nothing that holds data is deleted. */
 import { readdir, rename, rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { hasCode } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
 
@@ -27,6 +27,17 @@ export async function setAside(path: string, why: string): Promise<string | unde
     await rename(path, aside);
     return aside;
   }
+}
+
+/** Where the member's newest data is: at `path`, or else where `setAside` last moved it. */
+export async function newestDataOf(path: string, why: string): Promise<string | undefined> {
+  if (await exists(join(path, "member.json"))) return path;
+  const prefix = `${basename(path)}.before-${why}-`;
+  const names = await readdir(dirname(path)).catch(() => []);
+  const numbers = names.flatMap(
+    (name) => (name.startsWith(prefix) && Number(name.slice(prefix.length))) || [],
+  );
+  return numbers.length > 0 ? `${path}.before-${why}-${Math.max(...numbers)}` : undefined;
 }
 
 function exists(path: string): Promise<boolean> {

@@ -5,9 +5,10 @@
  * restored. So the new revision is beyond those of every timeline at the URL.
  */
 import { CodedError } from "@quorate/base";
-import { metaNameOf, RESTORE_REVISION_BUMP, type RecordBytes } from "@quorate/mvcc";
+import { metaNameOf, type RecordBytes } from "@quorate/mvcc";
 import type { BackupSource } from "../backup-settings.ts";
 import type { RestoreSource } from "../restore-backup.ts";
+import { bumpPast } from "../revision-bump.ts";
 import { TIMELINE_KEY } from "./layout.ts";
 import { type Progress, replayTo } from "./replay-to.ts";
 import type { ReplayedState } from "./replayed-state.ts";
@@ -27,12 +28,15 @@ export interface RestorableMoment extends RestoreSource {
 export interface MomentOptions extends Moment {
   /** A scratch folder with room for the state; it is replaced, and removed afterwards. */
   readonly folder: string;
-  /** Default: the multiple of a billion that passes all revisions in the backup. */
+  /** Default: the multiple of a billion that passes all revisions in the backup, and `seenRevision`. */
   readonly bumpRevision?: number;
+  /** The revision of the cluster that is replaced, where that is known. */
+  readonly seenRevision?: number;
   readonly progress?: Progress;
 }
 
-function bumpFor(revision: number, timelines: readonly Timeline[], given: number | undefined): number {
+function bumpFor(revision: number, timelines: readonly Timeline[], options: MomentOptions): number {
+  const { bumpRevision: given, seenRevision = 0 } = options;
   const seen = timelines.map(({ head, revisionMax, snapshots }) =>
     head ? revisionMax : snapshots.at(-1)!.revision,
   );
@@ -44,9 +48,7 @@ function bumpFor(revision: number, timelines: readonly Timeline[], given: number
       `--bump-revision ${given} ${why}: leave it out, or give more than ${behind}`,
     );
   }
-  // Rounded, so that members which are restored one after the other get the same; half a billion is the
-  // margin.
-  return given ?? (Math.round(behind / RESTORE_REVISION_BUMP) + 1) * RESTORE_REVISION_BUMP;
+  return given ?? bumpPast(revision, Math.max(seenRevision, ...seen));
 }
 
 /** All records but the name of the timeline: the new cluster begins its own. */
@@ -69,7 +71,7 @@ export function withMoment<Result>(
     const { state, time } = await replayTo(repository, timeline, options, options);
     try {
       const { revision, appliedIndex } = state.store;
-      const bumpRevision = bumpFor(revision, timelines, options.bumpRevision);
+      const bumpRevision = bumpFor(revision, timelines, options);
       return await use({
         // Safety: members that were restored to different states must not form one cluster.
         identity: `${timeline.name}/${appliedIndex}/${bumpRevision}`,

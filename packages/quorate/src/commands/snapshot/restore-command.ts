@@ -3,7 +3,7 @@
  */
 import { resolve } from "node:path";
 import type { RestoreSource, RestoreTarget } from "@quorate/backup/restore-backup";
-import { CodedError, escapeControlCharacters } from "@quorate/base";
+import { CodedError, escapeControlCharacters, messageOf } from "@quorate/base";
 import { shellWord } from "@quorate/host/shown-path";
 import { readClusterFile, writeClusterFile } from "@quorate/local-cluster/cluster-file";
 import { layOut, MEMBERS_MAX } from "@quorate/local-cluster/cluster-layout";
@@ -29,6 +29,8 @@ interface RestoreFlags extends MomentFlags {
 interface Plan {
   /** A path on the target's disk, for the replay. */
   readonly scratch: string;
+  /** The revision of the cluster that is replaced, where its directories are at hand. */
+  readonly seenRevision?: number;
   run(source: RestoreSource): Promise<void>;
 }
 
@@ -38,6 +40,27 @@ export const SKIP_HASH_CHECK =
 
 function say(line: string): void {
   process.stdout.write(`${escapeControlCharacters(line)}\n`);
+}
+
+function warn(line: string): void {
+  process.stderr.write(`quorate: warning: ${escapeControlCharacters(line)}\n`);
+}
+
+/** Safety: a cluster that was itself restored is a billion revisions ahead of the backups from before. */
+async function highestRevision(targets: readonly RestoreTarget[]): Promise<number> {
+  const { revisionOfDirectory } = await import("@quorate/backup/revision-bump");
+  const { newestDataOf } = await import("@quorate/local-cluster/set-aside");
+  let highest = 0;
+  for (const { dataDir } of targets) {
+    const path = await newestDataOf(dataDir, "restore");
+    try {
+      if (path) highest = Math.max(highest, await revisionOfDirectory(path));
+    } catch (error) {
+      // Damage is a reason to restore, so it must not prevent that.
+      warn(`the revision of ${path} can't be read, so the new one may be lower: ${messageOf(error)}`);
+    }
+  }
+  return highest;
 }
 
 /** Recreates the data directories of all members of a local cluster. */
@@ -57,6 +80,7 @@ async function planLocal(folder: string, flags: RestoreFlags): Promise<Plan> {
     }),
   );
   for (const { dataDir } of targets) await checkStopped(dataDir);
+  const seenRevision = await highestRevision(targets);
   const run = async (source: RestoreSource): Promise<void> => {
     // Safety: all are built first, so that a damaged backup or a full disk costs no directory that is there.
     let revision = 0;
@@ -70,9 +94,14 @@ async function planLocal(folder: string, flags: RestoreFlags): Promise<Plan> {
       await installMember(dataDir);
       say(`Restored ${name}: it goes on from revision ${revision}.`);
     }
+    if (revision <= seenRevision) {
+      warn(
+        `revisions go back from ${seenRevision}: restart every client, or restore without --bump-revision`,
+      );
+    }
     say(`Start the cluster as before: quorate cluster --data-dir ${shellWord(folder)}`);
   };
-  return { scratch: resolve(folder, "replaying"), run };
+  return { scratch: resolve(folder, "replaying"), seenRevision, run };
 }
 
 async function planMember(dataDir: string, flags: RestoreFlags): Promise<Plan> {
@@ -87,6 +116,12 @@ async function planMember(dataDir: string, flags: RestoreFlags): Promise<Plan> {
       `Restored member ${name} (${memberId.toString(16)}) of the new cluster ` +
         `${clusterId.toString(16)} in ${dataDir}: it goes on from revision ${revision}.`,
     );
+    if (flags.from === undefined && flags.bumpRevision === undefined) {
+      say(
+        "If the old cluster had passed that revision, as after an earlier restore, clients would miss " +
+          "changes: restart them all, or restore every member with a higher --bump-revision.",
+      );
+    }
   };
   return { scratch: scratchFolderOf(dataDir, "replaying"), run };
 }
@@ -116,17 +151,17 @@ async function restore(file: string | undefined, flags: RestoreFlags): Promise<v
     );
   }
   const plan = await planOf(flags);
+  const { seenRevision } = plan;
   if (!continuous) {
     const { fileSource } = await import("@quorate/backup/restore-backup");
-    return plan.run(await fileSource(file!, flags));
+    return plan.run(await fileSource(file!, { ...flags, seenRevision }));
   }
   const { withMoment } = await import("@quorate/backup/restore-moment");
   const options = { ...continuous.moment, folder: plan.scratch, bumpRevision: flags.bumpRevision };
   await withProgressBar("Restoring", (progress) =>
-    withMoment(continuous.source, { ...options, progress }, (moment) => {
+    withMoment(continuous.source, { ...options, seenRevision, progress }, (moment) => {
       const { time, revision, keys, timeline, warnings } = moment;
-      for (const line of warnings)
-        process.stderr.write(`quorate: warning: ${escapeControlCharacters(line)}\n`);
+      for (const line of warnings) warn(line);
       say(
         `The state of ${new Date(time).toISOString()}: revision ${revision}, ${keys} keys ` +
           `(timeline ${timeline}).`,
@@ -154,7 +189,8 @@ export function restoreCommand(): Command {
     .option("--initial-advertise-peer-urls <urls>", "peer URLs to advertise", "http://localhost:2380")
     .option(
       "--bump-revision <number>",
-      "amount added to the backup's revision (default: a billion, or more to pass all revisions at --from)",
+      "amount added to the backup's revision (default: a billion, or more to pass all revisions at --from " +
+        "and of the local cluster)",
       integer(1),
     )
     .option("--skip-hash-check", SKIP_HASH_CHECK)

@@ -1,0 +1,25 @@
+/** How far a restore moves the revision, so that it passes all that clients have seen (ADR 0016). */
+import { StoppedDirectory } from "@quorate/disk";
+import { metaNameOf, RESTORE_REVISION_BUMP, readMarks, STATE_RANGES } from "@quorate/mvcc";
+
+/** The multiple of a billion that takes `revision` past `seen`. */
+export function bumpPast(revision: number, seen = 0): number {
+  // Rounded, so that members which are restored one after the other get the same; half a billion is the
+  // margin.
+  return (Math.round(Math.max(0, seen - revision) / RESTORE_REVISION_BUMP) + 1) * RESTORE_REVISION_BUMP;
+}
+
+/** The revision of a stopped member's applied state. Writes nothing; rejects if it is damaged. */
+export async function revisionOfDirectory(path: string): Promise<number> {
+  const directory = await StoppedDirectory.open(path);
+  try {
+    const { store } = await directory.openState();
+    const meta = new Map<string, Uint8Array>();
+    for await (const page of store.pages(STATE_RANGES.meta)) {
+      for (const [key, value] of page) meta.set(metaNameOf(key), value);
+    }
+    return readMarks(meta).revision;
+  } finally {
+    await directory.close();
+  }
+}
