@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { hasCode } from "@quorate/base";
+import { hasCode, SystemClock } from "@quorate/base";
 import { findPkiFolder } from "@quorate/cluster-pki/pki-folder";
 import { readCaBundle, readKeyPair } from "@quorate/cluster-pki/read-credentials";
 import { noteLevel } from "@quorate/store-server/note-level";
@@ -29,6 +29,7 @@ import {
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { settled, stopOpeningApi } from "./stop-opening-api.ts";
+import { yieldLeadership } from "./yield-leadership.ts";
 
 /**
  * The largest quota that etcd recommends. Its default of 2 GiB is too little for the 150,000 pods that
@@ -169,6 +170,10 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
     workers,
     overrides,
   });
+  const yielding = yieldLeadership(replica, new SystemClock(), (level, message, fields) =>
+    log[level](fields ?? {}, message),
+  );
+  opening.then(yielding.cancel, yielding.cancel);
   const failedToOpen = new Promise<Error>((resolve) => {
     opening.catch((error: Error) => resolve(error));
   });
@@ -191,6 +196,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
       await (await opening).bootstrapped();
     },
     stop: async (stopOptions) => {
+      yielding.cancel();
       await stopOpeningApi(opening, givenUp);
       await overrides?.close();
       await replica.stop(stopOptions);
