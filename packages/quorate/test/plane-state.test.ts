@@ -241,6 +241,32 @@ test.serial("a fork has the objects, past and users of its origin, and goes its 
   );
 });
 
+test.serial("a fork's controllers don't wait for the kube-controller-manager of its origin", async (t) => {
+  const leaseOf = (name: string) => ({
+    apiVersion: "coordination.k8s.io/v1",
+    kind: "Lease",
+    metadata: { name, namespace: "kube-system" },
+    spec: {
+      holderIdentity: "a",
+      leaseDurationSeconds: 600,
+      renewTime: new Date().toISOString().replace("Z", "000Z"),
+    },
+  });
+  const objects = ["kube-controller-manager", "kube-scheduler", "operator"].map(leaseOf);
+  await using origin = await startControlPlane({ objects });
+  await using fork = await origin.fork();
+  const leases = async ({ client }: ControlPlane) =>
+    (await Promise.all(objects.map((one) => client.find(one)))).map((one) => one !== undefined);
+  t.deepEqual(await leases(origin), [true, true, true]);
+  for (let round = 0; round < 2; round++) {
+    await fork.client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "a" } });
+    await fork.settled();
+    t.is((await fork.client.list("v1", "ServiceAccount", { namespace: "a" })).length, 1);
+    t.deepEqual(await leases(fork), [false, false, true]);
+    await fork.reset();
+  }
+});
+
 test.serial("a project's webhook configuration is led to the port of its server", async (t) => {
   await using plane = await startControlPlane();
   const { certificate: cert, key } = await plane.issueServer();

@@ -9,7 +9,7 @@ import { renderKubeconfig } from "@quorate/cluster-pki/kubeconfig";
 import { type Leadership, selectControllers } from "@quorate/controllers";
 import { writeFileAtomically } from "@quorate/host/write-file-atomically";
 import type { LocalKv } from "@quorate/mvcc";
-import type { CacheImage } from "@quorate/registry";
+import { type CacheImage, ObjectLookup } from "@quorate/registry";
 import { type RunningApi, type ServeApiOptions, serveApi } from "@quorate/server/serve-api";
 import { Baseline } from "./baseline.ts";
 import { checkFields } from "./check-fields.ts";
@@ -94,6 +94,8 @@ async function wire(
   atStop(() => api.stop());
   await api.bootstrapped();
   const { url } = api.server;
+  const access = accessTo(url, keys, atStop, { warn, discovery: () => api.schema.groups() });
+  if (dependencies.image) await deleteElectionLeases(api, access.client);
   if (options.nodes) await startNodes(dependencies, url, atStop);
   const quietMs = options.nodes ? NODES_QUIET_MS : 0;
   const lateEvents = options.nodes ? new LateEvents(kv) : undefined;
@@ -109,7 +111,7 @@ async function wire(
     return given.timeoutMs ?? WAIT_MS;
   };
   const plane: ControlPlane = {
-    ...accessTo(url, keys, atStop, { warn, discovery: () => api.schema.groups() }),
+    ...access,
     faults: faults.book,
     get revision() {
       return revision();
@@ -141,6 +143,15 @@ async function wire(
   idle.start(url);
   atStop(() => idle.stop());
   return plane;
+}
+
+/** Their holders are clients of the origin. The controllers of a fork would pause until they expire. */
+async function deleteElectionLeases({ stores }: RunningApi, client: PlaneClient): Promise<void> {
+  const objects = new ObjectLookup(stores);
+  for (const name of ["kube-controller-manager", "kube-scheduler"]) {
+    if (!(await objects.findCached("coordination.k8s.io", "leases", "kube-system", name))) continue;
+    await client.request("DELETE", `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`);
+  }
 }
 
 function releaseOf({ served }: PlaneDependencies): string {
