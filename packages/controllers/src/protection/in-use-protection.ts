@@ -1,5 +1,6 @@
 /**
- * In-use protection: a finalizer that is removed once its object is being deleted and is no longer in use.
+ * In-use protection: a finalizer that an object has until it is being deleted and is no longer in use.
+ * Admission adds it on create only, and an update such as `kubectl replace` may drop it.
  * Shared by kube-controller-manager's three protection controllers.
  */
 
@@ -25,7 +26,7 @@ export interface InUseProtectionOptions {
 
 const CONCURRENCY = 5;
 
-/** Removes the finalizer from objects that are being deleted and are not in use. */
+/** Adds the finalizer where it is missing, and removes it from terminating objects that are not in use. */
 export class InUseProtection implements Controller {
   readonly name: string;
   readonly #context: ControllerContext;
@@ -50,14 +51,16 @@ export class InUseProtection implements Controller {
       clock,
       concurrency: CONCURRENCY,
       run: (key) => this.#sync(key),
-      failed: (object, why) => log("warn", `${this.name} could not release an object yet`, { object, why }),
+      failed: (object, why) => log("warn", `${this.name} could not sync an object yet`, { object, why }),
     });
     this.#queue = queue;
     const own = new ObjectInformer(
       { store: this.#store, clock, log },
       {
         seen: (object) => {
-          if (object.metadataValue("deletionTimestamp")) queue.add(`${object.namespace}/${object.name}`);
+          const isProtected = object.metadataValue("finalizers")?.includes(this.#options.finalizer);
+          if (isProtected && !object.metadataValue("deletionTimestamp")) return;
+          queue.add(`${object.namespace}/${object.name}`);
         },
         gone: ({ namespace, name }) => this.#held.delete(`${namespace}/${name}`),
       },
@@ -100,6 +103,8 @@ export class InUseProtection implements Controller {
     const { deletionTimestamp, finalizers = [], uid } = object?.metadata ?? {};
     if (!object || !deletionTimestamp || !finalizers.includes(finalizer)) {
       this.#held.delete(key);
+      if (object && !deletionTimestamp && !finalizers.includes(finalizer))
+        await this.#protect(namespace, name);
       return undefined;
     }
     // Safety: recorded before the check, so that a user that is deleted during it is not missed.
@@ -118,5 +123,20 @@ export class InUseProtection implements Controller {
     });
     this.#held.delete(key);
     return undefined;
+  }
+
+  async #protect(namespace: string, name: string): Promise<void> {
+    const { finalizer } = this.#options;
+    await changeObject(this.#store, this.#context.clock, {
+      namespace,
+      name,
+      manager: this.name,
+      change: ({ metadata }) => {
+        const { deletionTimestamp, finalizers = [] } = metadata;
+        if (deletionTimestamp || finalizers.includes(finalizer)) return false;
+        metadata.finalizers = [...finalizers, finalizer];
+        return true;
+      },
+    });
   }
 }
