@@ -1,7 +1,7 @@
 /** Whether a kube-controller-manager runs in this cluster, as far as its leader election shows. */
 import type { Clock } from "@quorate/base";
+import { msUntilLeaseVacant } from "@quorate/object";
 import { ObjectLookup, type ObjectStores } from "@quorate/registry";
-import type { Lease } from "@quorate/schema/api/coordination/v1";
 
 /** Reads the Lease `kube-system/kube-controller-manager` from the watch cache. */
 export async function isControllerManagerRunning(stores: ObjectStores, clock: Clock): Promise<boolean> {
@@ -12,7 +12,5 @@ export async function isControllerManagerRunning(stores: ObjectStores, clock: Cl
     "kube-system",
     "kube-controller-manager",
   );
-  const spec = (found?.decode() as Lease | undefined)?.spec;
-  if (!spec?.holderIdentity) return false;
-  return Date.parse(spec.renewTime ?? "") + (spec.leaseDurationSeconds ?? 0) * 1_000 > clock.wallMs();
+  return msUntilLeaseVacant(found?.decode().spec, false, clock.wallMs()) > 0;
 }

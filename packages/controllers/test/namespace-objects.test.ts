@@ -96,7 +96,8 @@ for (const [why, reverts] of [
         spec: {
           holderIdentity: "one",
           leaseDurationSeconds: 60,
-          renewTime: new Date().toISOString().replace("Z", "000Z"),
+          // Expired a moment ago, as while another replica takes over.
+          renewTime: new Date(Date.now() - 61_000).toISOString().replace("Z", "000Z"),
         },
       });
     }
