@@ -1,9 +1,10 @@
-import { setTimeout } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout } from "node:timers/promises";
+import { keysAtWork } from "@quorate/client/work-queue";
 import type { KubernetesObject, OwnerReference } from "@quorate/object";
-import type { DeleteOptions } from "@quorate/registry";
+import { type DeleteOptions, pullInformers } from "@quorate/registry";
 import test from "ava";
 import { GarbageCollector } from "../src/garbage/garbage-collector.ts";
-import { serverContext } from "../src/write-as-server.ts";
+import { changeObject, serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
 import { defineConvertedDials } from "./support/converted-dials.ts";
 
@@ -299,6 +300,61 @@ for (const isCycle of [false, true]) {
     t.deepEqual([ownerReferences?.[0]?.name, deletionTimestamp], ["adopter", undefined]);
   });
 }
+
+test("in a foreground deletion, a change of one object does not recheck all dependents", async (t) => {
+  const plane = await controlPlane(t);
+  start(t, plane);
+  const ownerReferences = [ownerOf(await create(plane, "owner"), { blockOwnerDeletion: true })];
+  const names = ["a", "b", "c", "d"];
+  for (const name of names) {
+    const metadata = { name, namespace: NAMESPACE, ownerReferences, finalizers: ["example.com/hold"] };
+    await plane.create("", "configmaps", { kind: "ConfigMap", apiVersion: "v1", metadata });
+  }
+  const untilIdle = async () => {
+    do await nextTurn();
+    while (pullInformers(plane.clock).length + keysAtWork(plane.clock).length > 0);
+  };
+  const store = plane.store("", "configmaps");
+  const change = (name: string, fields: object) =>
+    changeObject(store, plane.clock, {
+      ...{ namespace: NAMESPACE, name },
+      change: ({ metadata }) => Boolean(Object.assign(metadata, fields)),
+    });
+  await remove(plane, "owner", "Foreground");
+  await untilIdle();
+  const read = new Set<string>();
+  const get = store.get.bind(store);
+  store.get = (namespace, name, options) => {
+    read.add(name);
+    return get(namespace, name, options);
+  };
+  await change("a", { finalizers: [] });
+  await change("owner", { labels: { left: "3" } });
+  await untilIdle();
+  t.deepEqual([...read], ["owner"]);
+  for (const name of names) await change(name, { finalizers: [] });
+  await plane.until(at("owner"), isGone);
+});
+
+test("a foreground deletion that was called off and is asked for again deletes new dependents", async (t) => {
+  const plane = await controlPlane(t);
+  start(t, plane);
+  const createHeld = async (name: string, ownerReferences: OwnerReference[]) => {
+    const metadata = { name, namespace: NAMESPACE, ownerReferences, finalizers: ["example.com/hold"] };
+    const created = await plane.create("", "configmaps", { kind: "ConfigMap", apiVersion: "v1", metadata });
+    return [ownerOf({ name, uid: created.metadataValue("uid")! }, { blockOwnerDeletion: true })];
+  };
+  const owners = await createHeld("owner", []);
+  await createHeld("first", owners);
+  await remove(plane, "owner", "Foreground");
+  await plane.until(at("first"), (object) => object?.metadata.deletionTimestamp !== undefined);
+  await remove(plane, "owner", "Background");
+  await create(plane, "second", owners);
+  while (pullInformers(plane.clock).length + keysAtWork(plane.clock).length > 0) await nextTurn();
+  t.truthy(await plane.find(...at("second")));
+  await remove(plane, "owner", "Foreground");
+  await plane.until(at("second"), isGone);
+});
 
 test("a dependent whose name has a | is collected", async (t) => {
   const plane = await controlPlane(t);

@@ -16,11 +16,11 @@ test("dependents are found by each of their owners, and blockers are those that 
   graph.set({ ...base, key: "b", owners: [owner("x", true)] });
   const keys = (found: readonly { key: string }[]) => found.map(({ key }) => key);
   t.deepEqual(keys(graph.dependentsOf("x")), ["a", "b"]);
-  t.deepEqual(keys(graph.blockersOf("x")), ["b"]);
-  t.deepEqual(keys(graph.blockersOf("y")), ["a"]);
+  t.true(graph.isBlocked("x"));
+  t.true(graph.isBlocked("y"));
   graph.set({ ...base, key: "a", owners: [owner("y")] });
   t.deepEqual(keys(graph.dependentsOf("x")), ["b"]);
-  t.deepEqual(keys(graph.blockersOf("y")), []);
+  t.false(graph.isBlocked("y"));
   graph.remove("b");
   t.deepEqual(graph.dependentsOf("x"), []);
   t.is(graph.size, 1);

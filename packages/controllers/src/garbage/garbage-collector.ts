@@ -110,13 +110,14 @@ export class GarbageCollector implements Controller {
     return metadata?.uid ? { ...name, store, uid: metadata.uid, metadata } : undefined;
   }
 
-  /** Foreground deletion: removes the finalizer once no dependent blocks the owner. */
+  /**
+   * Foreground deletion: removes the finalizer once no dependent blocks the owner. Bound: it runs for each
+   * dependent that goes, so it does not enqueue the others; OwnerWatch has.
+   */
   async #releaseOwner(item: Item): Promise<void> {
     if (!(await this.#watch?.untilCaughtUp())) return;
-    const blockers = this.#graph.blockersOf(item.uid);
     // An unreadable dependent does not block: it is to be deleted anyway, and is once it can be read.
-    if (blockers.length === 0) await this.#removeFinalizer(item, FOREGROUND);
-    for (const { key, isDeletingDependents } of blockers) if (!isDeletingDependents) this.#queue?.add(key);
+    if (!this.#graph.isBlocked(item.uid)) await this.#removeFinalizer(item, FOREGROUND);
   }
 
   /** Orphan deletion: removes the owner reference from all dependents, then the finalizer. */

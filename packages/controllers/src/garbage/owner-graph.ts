@@ -2,7 +2,7 @@
  * The garbage collector's dependency graph: objects with owner references, indexed by owner uid. Objects
  * without owners are not stored, so it grows with the references, not with the cluster.
  *
- *   ReplicaSet r (owner Deployment d, blocking)   ->   dependentsOf(d) = [r], blockersOf(d) = [r]
+ *   ReplicaSet r (owner Deployment d, blocking)   ->   dependentsOf(d) = [r], isBlocked(d)
  */
 import type { OwnerReference } from "@quorate/object";
 
@@ -93,10 +93,11 @@ export class OwnerGraph {
     return [...(this.#byOwner.get(uid) ?? [])];
   }
 
-  /** The dependents with `blockOwnerDeletion`. */
-  blockersOf(uid: string): readonly Dependent[] {
-    return this.dependentsOf(uid).filter(({ owners }) =>
-      owners.some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true),
-    );
+  /** Whether a dependent has `blockOwnerDeletion`. */
+  isBlocked(uid: string): boolean {
+    for (const { owners } of this.#byOwner.get(uid) ?? []) {
+      if (owners.some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true)) return true;
+    }
+    return false;
   }
 }

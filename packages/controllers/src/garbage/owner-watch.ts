@@ -158,8 +158,10 @@ export class OwnerWatch {
       graph.remove(key);
     }
     if (known) this.#wakeOwners(known.owners);
-    if (isDeletingDependents) {
-      const uid = object.metadataValue("uid") ?? "";
+    const uid = (isTerminating && object.metadataValue("uid")) || "";
+    if (!isDeletingDependents) this.#waiting.delete(uid);
+    else if (!this.#waiting.has(uid)) {
+      // Bound: once, since an owner's status may change with each dependent that goes.
       this.#waiting.set(uid, key);
       for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
     }
