@@ -155,6 +155,19 @@ test("a CRD goes after its last instance, and takes no new ones meanwhile", asyn
   t.throws(() => plane.store("example.com", "widgets"), { code: "NotFound" });
 });
 
+test("instances that wait for their finalizers are not deleted again and again", async (t) => {
+  const plane = await start(t);
+  await define(plane, definition("widgets", "Widget"));
+  await createWidget(plane, "held", { finalizers: ["example.com/hold"] });
+  const terminating = (await remove(plane, "widgets.example.com")).object;
+  await plane.until(
+    ["example.com", "widgets", "default", "held"],
+    (one) => !!one?.metadata.deletionTimestamp,
+  );
+  plane.store("example.com", "widgets").deleteCollection = () => Promise.reject(new Error("deleted again"));
+  t.truthy(await removeInstances(plane, plane.store(...DEFINITIONS), terminating));
+});
+
 test("an instance that is stored just after its CRD's deletion goes with the CRD", async (t) => {
   const plane = await start(t);
   await define(plane, definition("widgets", "Widget"));

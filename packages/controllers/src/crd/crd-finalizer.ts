@@ -3,7 +3,7 @@
 import { messageOf } from "@quorate/base";
 import { hasCondition } from "@quorate/crd";
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import type { ResourceStore, StoredObject } from "@quorate/registry";
+import { perRevision, type ResourceStore, type StoredObject, timeSliced } from "@quorate/registry";
 import type { ControllerContext } from "../controller.ts";
 import { changeObject, findServedStore, requireSameObject, serverContext } from "../write-as-server.ts";
 
@@ -11,6 +11,12 @@ import { changeObject, findServedStore, requireSameObject, serverContext } from 
 export const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 /** The requeue delay while custom resources have finalizers of their own. */
 const HELD_MS = 500;
+
+/** Whether deleting it again would change nothing. */
+const isHeld = perRevision(
+  (item) =>
+    item.metadataValue("deletionTimestamp") !== undefined && !!item.metadataValue("finalizers")?.length,
+);
 
 /** One step. Returns the requeue delay in milliseconds, or undefined once the CRD can be deleted. */
 export async function removeInstances(
@@ -58,10 +64,16 @@ async function deleteAll(
   if (instances.resource.customKind === undefined) return 0;
   const all = { namespace: "" };
   const { items } = await instances.list(all);
-  if (items.length === 0) return 0;
+  // Bound: this runs twice a second for as long as finalizers hold them.
+  if (await areAllHeld(items)) return items.length;
   const confirmList = () => requireSameObject(crds, crd.metadata);
   await instances.deleteCollection(all, {}, { ...serverContext(clock, ""), confirmList });
   return (await instances.list(all)).items.length;
+}
+
+async function areAllHeld(items: readonly StoredObject[]): Promise<boolean> {
+  for await (const item of timeSliced(items)) if (!isHeld(item)) return false;
+  return true;
 }
 
 async function markInProgress(
