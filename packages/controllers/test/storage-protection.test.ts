@@ -143,23 +143,44 @@ test("the deletion of a pod rechecks only its own claims", async (t) => {
   const context = serverContext(plane.clock, "default");
   const names = ["a", "b", "c", "d"];
   for (const name of names) await createWithClaim(plane, name);
-  let checks = 0;
-  const list = pods.list.bind(pods);
-  pods.list = (options) => list(options).finally(() => checks++);
+  const checked: string[] = [];
+  const get = claims.get.bind(claims);
+  claims.get = (namespace, name, options) => get(namespace, name, options).finally(() => checked.push(name));
   const protection = claimProtection(plane);
   protection.start();
   t.teardown(() => protection.stop());
   const untilIdle = async () => {
-    while (checks < names.length || keysAtWork(plane.clock).length > 0) await nextTurn();
+    while (checked.length < names.length || keysAtWork(plane.clock).length > 0) await nextTurn();
   };
   await untilIdle();
-  const before = checks;
+  const before = checked.length;
   await pods.delete("default", "a", { gracePeriodSeconds: 0 }, context);
   await plane.until(["", "persistentvolumeclaims", "default", "a-data"], (claim) => claim === undefined);
   await untilIdle();
-  // Once or twice: the pod is marked for deletion before it is removed.
-  t.true(checks - before <= 2, `${checks - before} checks`);
+  t.deepEqual([...new Set(checked.slice(before))], ["a-data"]);
   t.is((await claims.list({ namespace: "default" })).items.length, 3);
+});
+
+test("claims that are due together share a list of pods, and one that fails holds up no other", async (t) => {
+  const plane = await controlPlane(t);
+  const [pods, claims] = [plane.store("", "pods"), plane.store("", "persistentvolumeclaims")];
+  const names = Array.from({ length: 40 }, (_, i) => `p${i}`);
+  for (const name of names) await createWithClaim(plane, name, false);
+  let lists = 0;
+  const list = pods.list.bind(pods);
+  pods.list = (options) => list(options).finally(() => lists++);
+  const update = claims.update.bind(claims);
+  claims.update = (namespace, name, ...rest) =>
+    name === "p1-data" ? Promise.reject(new Error("denied")) : update(namespace, name, ...rest);
+  const protection = claimProtection({ ...plane, log() {} });
+  protection.start();
+  t.teardown(() => protection.stop());
+  const untilGone = (name: string) =>
+    plane.until(["", "persistentvolumeclaims", "default", `${name}-data`], (claim) => claim === undefined);
+  for (const name of names) if (name !== "p1") await untilGone(name);
+  t.true(lists < names.length / 2, `${lists} lists`);
+  claims.update = update;
+  await untilGone("p1");
 });
 
 test("an attributes class stays as long as a claim names it in any field", async (t) => {

@@ -4,9 +4,10 @@
  * Shared by kube-controller-manager's three protection controllers.
  */
 
+import { messageOf } from "@quorate/base";
 import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
-import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { afterTimeSlice, ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
@@ -16,15 +17,23 @@ export interface InUseProtectionOptions {
   readonly group: string;
   readonly resource: string;
   readonly finalizer: string;
-  /** Whether anything uses the object, as of now. */
-  readonly isInUse: (context: ControllerContext, object: KubernetesObject) => Promise<boolean>;
+  /** Reads the users as of now; the result tells whether an object of this namespace is in use. */
+  readonly findUses: (
+    context: ControllerContext,
+    namespace: string,
+  ) => Promise<(object: KubernetesObject) => boolean>;
   /** Core resources whose deletion or change may end a use. */
   readonly users: readonly string[];
   /** The `namespace/name` of each object that a user holds. */
   readonly keysUsedBy?: (user: StoredObject) => readonly string[];
 }
 
+/** Namespaces at a time. */
 const CONCURRENCY = 5;
+/** Bound: reads or writes at a time in one namespace. */
+const OBJECTS_AT_ONCE = 8;
+/** Bound: users go one by one. While many objects wait for theirs, a sync first lets more become due. */
+const GATHER = { fromHeld: 100, ms: 200 } as const;
 
 /** Adds the finalizer where it is missing, and removes it from terminating objects that are not in use. */
 export class InUseProtection implements Controller {
@@ -34,6 +43,8 @@ export class InUseProtection implements Controller {
   readonly #store: ResourceStore;
   /** Keys of terminating objects that are still in use. */
   readonly #held = new Set<string>();
+  /** The names to sync, by namespace. Bound: they share one read of the users, which may be many. */
+  readonly #due = new Map<string, Set<string>>();
   #followers: readonly ObjectInformer[] = [];
   #queue: WorkQueue | undefined;
 
@@ -50,35 +61,41 @@ export class InUseProtection implements Controller {
       metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: CONCURRENCY,
-      run: (key) => this.#sync(key),
-      failed: (object, why) => log("warn", `${this.name} could not sync an object yet`, { object, why }),
+      run: (namespace) => this.#sync(namespace),
+      failed: (namespace, why) =>
+        log("warn", `${this.name} could not sync an object yet`, { namespace, why }),
     });
     this.#queue = queue;
+    const enqueue = (key: string) => {
+      const [namespace = "", name = ""] = key.split("/");
+      this.#markDue(namespace, name);
+      queue.add(namespace);
+    };
     const own = new ObjectInformer(
       { store: this.#store, clock, log },
       {
         seen: (object) => {
           const isProtected = object.metadataValue("finalizers")?.includes(this.#options.finalizer);
           if (isProtected && !object.metadataValue("deletionTimestamp")) return;
-          queue.add(`${object.namespace}/${object.name}`);
+          enqueue(`${object.namespace}/${object.name}`);
         },
         gone: ({ namespace, name }) => this.#held.delete(`${namespace}/${name}`),
       },
     );
     const requeue = () => {
-      for (const key of this.#held) queue.add(key);
+      for (const key of this.#held) enqueue(key);
     };
     const { keysUsedBy = () => [] } = this.#options;
     const gone = (user: StoredObject) => {
       if (this.#held.size === 0) return;
-      for (const key of keysUsedBy(user)) if (this.#held.has(key)) queue.add(key);
+      for (const key of keysUsedBy(user)) if (this.#held.has(key)) enqueue(key);
     };
     const seen = (user: StoredObject, previous?: StoredObject) => {
       if (this.#held.size === 0) return;
       if (user.metadataValue("deletionTimestamp")) gone(user);
       if (previous === undefined) return;
       const kept = keysUsedBy(user);
-      for (const key of keysUsedBy(previous)) if (this.#held.has(key) && !kept.includes(key)) queue.add(key);
+      for (const key of keysUsedBy(previous)) if (this.#held.has(key) && !kept.includes(key)) enqueue(key);
     };
     const users = this.#options.users.map(
       (resource) =>
@@ -93,36 +110,72 @@ export class InUseProtection implements Controller {
 
   async stop(): Promise<void> {
     for (const follower of this.#followers) follower.stop();
-    await this.#queue?.stop();
+    const queue = this.#queue;
+    this.#queue = undefined;
+    await queue?.stop();
+    this.#due.clear();
   }
 
-  async #sync(key: string): Promise<undefined> {
-    const [namespace = "", name = ""] = key.split("/");
-    const { finalizer, isInUse } = this.#options;
-    const object = (await findObject(this.#store, namespace, name))?.decode();
-    const { deletionTimestamp, finalizers = [], uid } = object?.metadata ?? {};
-    if (!object || !deletionTimestamp || !finalizers.includes(finalizer)) {
-      this.#held.delete(key);
-      if (object && !deletionTimestamp && !finalizers.includes(finalizer))
-        await this.#protect(namespace, name);
-      return undefined;
+  #markDue(namespace: string, name: string): void {
+    this.#due.set(namespace, (this.#due.get(namespace) ?? new Set<string>()).add(name));
+  }
+
+  /** Rejects after all objects have had their turn if one has failed; those that did stay due. */
+  async #sync(namespace: string): Promise<undefined> {
+    if (this.#held.size >= GATHER.fromHeld) {
+      await new Promise<void>((resolve) => this.#context.clock.setTimer(GATHER.ms, resolve));
     }
-    // Safety: recorded before the check, so that a user that is deleted during it is not missed.
-    this.#held.add(key);
-    if (await isInUse(this.#context, object)) return undefined;
+    const names = [...(this.#due.get(namespace) ?? [])];
+    this.#due.delete(namespace);
+    let failure: string | undefined;
+    const forEach = async (all: readonly string[], run: (name: string) => Promise<void>) => {
+      const attempt = (name: string) =>
+        run(name).catch((error: unknown) => {
+          failure ??= `${name}: ${messageOf(error)}`;
+          this.#markDue(namespace, name);
+        });
+      for (let at = 0; at < all.length && this.#queue; at += OBJECTS_AT_ONCE) {
+        await afterTimeSlice();
+        await Promise.all(all.slice(at, at + OBJECTS_AT_ONCE).map(attempt));
+      }
+    };
+    const { finalizer, findUses } = this.#options;
+    const terminating = new Map<string, KubernetesObject>();
+    await forEach(names, async (name) => {
+      const object = (await findObject(this.#store, namespace, name))?.decode();
+      const { deletionTimestamp, finalizers = [] } = object?.metadata ?? {};
+      const hasFinalizer = finalizers.includes(finalizer);
+      if (object && deletionTimestamp && hasFinalizer) {
+        // Safety: recorded before the users are read, so that one that is deleted meanwhile is not missed.
+        this.#held.add(`${namespace}/${name}`);
+        terminating.set(name, object);
+        return;
+      }
+      this.#held.delete(`${namespace}/${name}`);
+      if (object && !deletionTimestamp && !hasFinalizer) await this.#protect(namespace, name);
+    });
+    let uses: ReturnType<typeof findUses> | undefined;
+    await forEach([...terminating.keys()], async (name) => {
+      const object = terminating.get(name)!;
+      uses ??= findUses(this.#context, namespace);
+      if (!(await uses)(object)) await this.#release(namespace, name, object.metadata.uid);
+    });
+    if (failure) throw new Error(failure);
+    return undefined;
+  }
+
+  async #release(namespace: string, name: string, uid: string | undefined): Promise<void> {
     await changeObject(this.#store, this.#context.clock, {
       namespace,
       name,
       uid,
       manager: this.name,
       change: ({ metadata }) => {
-        const kept = (metadata.finalizers ?? []).filter((one) => one !== finalizer);
-        metadata.finalizers = kept;
+        metadata.finalizers = (metadata.finalizers ?? []).filter((one) => one !== this.#options.finalizer);
         return true;
       },
     });
-    this.#held.delete(key);
-    return undefined;
+    this.#held.delete(`${namespace}/${name}`);
   }
 
   async #protect(namespace: string, name: string): Promise<void> {

@@ -5,16 +5,23 @@ import type { Volume } from "@quorate/schema/api/core/v1";
 import type { ControllerContext } from "../controller.ts";
 import { InUseProtection } from "./in-use-protection.ts";
 
-/** Whether any object of a core resource passes the test. */
-async function hasAny(
+/** The objects of a core resource, by each name that they use. */
+async function indexUsers(
   { stores }: ControllerContext,
   resource: string,
   namespace: string,
-  test: (object: StoredObject) => boolean,
-): Promise<boolean> {
+  namesOf: (user: StoredObject) => readonly string[],
+): Promise<ReadonlyMap<string, readonly StoredObject[]>> {
+  const users = new Map<string, StoredObject[]>();
   const { items } = await stores.store("", resource).list({ namespace });
-  for await (const item of timeSliced(items)) if (test(item)) return true;
-  return false;
+  for await (const item of timeSliced(items)) {
+    for (const name of namesOf(item)) {
+      const known = users.get(name);
+      if (known) known.push(item);
+      else users.set(name, [item]);
+    }
+  }
+  return users;
 }
 
 interface NamedClaim {
@@ -52,8 +59,10 @@ export function claimProtection(context: ControllerContext): InUseProtection {
     finalizer: "kubernetes.io/pvc-protection",
     users: ["pods"],
     keysUsedBy: (pod) => claimsOf(pod).map(({ name }) => `${pod.namespace}/${name}`),
-    isInUse: (from, { metadata }) =>
-      hasAny(from, "pods", metadata.namespace!, (pod) => usesClaim(pod, metadata)),
+    findUses: async (from, namespace) => {
+      const pods = await indexUsers(from, "pods", namespace, (pod) => claimsOf(pod).map(({ name }) => name));
+      return ({ metadata }) => pods.get(metadata.name!)?.some((pod) => usesClaim(pod, metadata)) ?? false;
+    },
   });
 }
 
@@ -65,7 +74,7 @@ export function volumeProtection(context: ControllerContext): InUseProtection {
     resource: "persistentvolumes",
     finalizer: "kubernetes.io/pv-protection",
     users: [],
-    isInUse: async (_from, volume) => stringIn(volume.status, "phase") === "Bound",
+    findUses: async () => (volume) => stringIn(volume.status, "phase") === "Bound",
   });
 }
 
@@ -89,12 +98,10 @@ export function attributesClassProtection(context: ControllerContext): InUseProt
     finalizer: "kubernetes.io/vac-protection",
     users: ["persistentvolumeclaims", "persistentvolumes"],
     keysUsedBy: (user) => attributesClassesOf(user).map((name) => `/${name}`),
-    isInUse: async (from, { metadata }) => {
-      const uses = (user: StoredObject) => attributesClassesOf(user).includes(metadata.name!);
-      return (
-        (await hasAny(from, "persistentvolumeclaims", "", uses)) ||
-        hasAny(from, "persistentvolumes", "", uses)
-      );
+    findUses: async (from) => {
+      const claims = await indexUsers(from, "persistentvolumeclaims", "", attributesClassesOf);
+      const volumes = await indexUsers(from, "persistentvolumes", "", attributesClassesOf);
+      return ({ metadata }) => claims.has(metadata.name!) || volumes.has(metadata.name!);
     },
   });
 }
