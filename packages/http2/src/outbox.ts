@@ -1,17 +1,27 @@
 /**
  * The output buffer of a connection: the frames of an event loop turn are sent in one write.
  *
- * Bound: data stays queued in its streams once the socket buffers SOCKET_BYTES_MAX. Responses without data,
- * resets and acknowledgements can't be queued there, so a client that leaves CLOGGED_BYTES of them unread is
- * paused until it reads.
+ * Bound: data stays queued in its streams once the socket buffers its share of the `WriteBudget`. Responses
+ * without data, resets and acknowledgements can't be queued there, so a client that leaves CLOGGED_BYTES of
+ * them unread is paused until it reads.
  */
 import type { Socket } from "node:net";
 import { giveBlocks } from "./block-pool.ts";
 import { FrameWriter } from "./frame-writer.ts";
 import { TlsWriteSize } from "./tls-write-size.ts";
+import { SHARE_BYTES_MIN, WriteBudget } from "./write-budget.ts";
 
-const SOCKET_BYTES_MAX = 1024 * 1024;
 const CLOGGED_BYTES = 4 * 1024 * 1024;
+/** The least that a DATA frame may carry, since the share can shrink below what is buffered. */
+const ROOM_BYTES_MIN = 1024;
+
+/**
+ * The socket has taken all. `drain` is no use, since a share can be below its high water mark. Safety: it is
+ * an event of the socket, which `guardStream` covers, unlike a write's callback.
+ */
+const EMPTIED = Symbol("emptied");
+
+const threadBudget = new WriteBudget();
 
 /** The outboxes of this thread that have frames to send. */
 let due: Outbox[] = [];
@@ -32,22 +42,33 @@ export class Outbox {
   readonly frames = new FrameWriter();
   readonly #socket: Socket;
   readonly #writeSize: TlsWriteSize;
+  readonly #budget: WriteBudget;
   #isDue = false;
+  #hasShare = false;
   #isFull = false;
   #isClogged = false;
   /** The number of reasons for which reading from the client is paused. */
   #pauses = 0;
 
   /** `drained` is called once the socket has taken all. */
-  constructor(socket: Socket, drained: () => void) {
+  constructor(socket: Socket, drained: () => void, budget: WriteBudget = threadBudget) {
     this.#socket = socket;
     this.#writeSize = new TlsWriteSize(socket);
-    socket.on("drain", () => {
+    this.#budget = budget;
+    socket.on("close", () => this.#releaseShare());
+    socket.on(EMPTIED, () => {
+      this.#releaseShare();
+      if (!this.#isFull) return;
       this.#isFull = false;
       if (this.#isClogged) this.#readOn();
       this.#isClogged = false;
       drained();
     });
+  }
+
+  /** The most data for the next frame. */
+  get room(): number {
+    return Math.max(this.#budget.shareBytes - this.frames.length, ROOM_BYTES_MIN);
   }
 
   /** No data is to be written now. */
@@ -70,7 +91,7 @@ export class Outbox {
 
   /** Called after each piece of data. */
   dataWritten(): void {
-    if (this.frames.length >= SOCKET_BYTES_MAX) this.flush();
+    if (this.frames.length >= this.#budget.shareBytes) this.flush();
     else this.flushSoon();
   }
 
@@ -85,13 +106,17 @@ export class Outbox {
       return;
     }
     const written = (error?: Error | null): void => {
-      if (!error) giveBlocks(blocks);
+      if (error) return;
+      giveBlocks(blocks);
+      if (this.#hasShare && socket.writableLength === 0) socket.emit(EMPTIED);
     };
-    let isTaken = true;
     const pieces = this.#writeSize.piecesOf(blocks, bytes);
     const last = pieces.length - 1;
-    for (let i = 0; i <= last; i++) isTaken = socket.write(pieces[i]!, i === last ? written : undefined);
-    if (isTaken || socket.writableLength <= SOCKET_BYTES_MAX) return;
+    for (let i = 0; i <= last; i++) socket.write(pieces[i]!, i === last ? written : undefined);
+    if (socket.writableLength < SHARE_BYTES_MIN || socket.destroyed) return;
+    if (!this.#hasShare) this.#budget.acquire();
+    this.#hasShare = true;
+    if (socket.writableLength < this.#budget.shareBytes) return;
     this.#isFull = true;
     if (this.#isClogged || socket.writableLength <= CLOGGED_BYTES) return;
     this.#isClogged = true;
@@ -102,6 +127,11 @@ export class Outbox {
   readLater(ms: number): NodeJS.Timeout {
     this.#readNoMore();
     return setTimeout(() => this.#readOn(), ms);
+  }
+
+  #releaseShare(): void {
+    if (this.#hasShare) this.#budget.release();
+    this.#hasShare = false;
   }
 
   #readNoMore(): void {

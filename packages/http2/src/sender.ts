@@ -172,6 +172,7 @@ export class Sender<Stream extends SendingStream> {
       length <= this.#frameMax &&
       length <= stream.sendWindow &&
       length <= this.#window &&
+      length <= this.#out.room &&
       !this.#out.isFull
     );
   }
@@ -186,7 +187,7 @@ export class Sender<Stream extends SendingStream> {
 
   /** One frame of a stream's queue; false if nothing may go out now. */
   #sendPart(stream: Stream): boolean {
-    const room = Math.min(stream.sendWindow, this.#window, this.#frameMax);
+    const room = Math.min(stream.sendWindow, this.#window, this.#frameMax, this.#out.room);
     if (room <= 0 || this.#out.isFull) return false;
     const queue = stream.queue!;
     const part = queue.next(room);
