@@ -4,7 +4,7 @@
  * Large writes that wait behind another one are not joined either: Node would copy them into fresh memory.
  *
  * Bound: writes may grow these buffers to KEPT_BYTES_MAX in this thread. Beyond that a connection writes one
- * TLS record at a time, unless it sends so much that its throughput matters more.
+ * TLS record at a time, unless it sends so much that it may use one of the RESERVES.
  */
 import type { Socket } from "node:net";
 
@@ -13,8 +13,15 @@ const RECORD_BYTES = 16_000;
 const JOINED_BYTES_MAX = 64 << 10;
 /** V8 counts these buffers, and collects the whole heap for each 64 MB of them. */
 const KEPT_BYTES_MAX = 24 << 20;
-/** A connection that would write this much in single records within this time is busy. */
-const BUSY = { bytes: 1 << 20, ms: 5_000 } as const;
+/**
+ * How far a connection may exceed the budget once it has written `sentBytes` in single records within
+ * WINDOW_MS. Every node can use up the first by listing Services; the second is left for lists of all pods.
+ */
+const RESERVES = [
+  { sentBytes: 1 << 20, extraBytes: 32 << 20 },
+  { sentBytes: 32 << 20, extraBytes: 96 << 20 },
+] as const;
+const WINDOW_MS = 5_000;
 
 /** The bytes that the connections of a thread keep, and their limit. */
 export interface TlsBufferBudget {
@@ -30,7 +37,7 @@ export class TlsWriteSize {
   readonly #budget: TlsBufferBudget;
   /** Writes up to this size need no more memory. */
   #freeBytes: number;
-  #isBusy = false;
+  #extraBytes = 0;
   #isSplitting = false;
   #splitBytes = 0;
   #splitSinceMs = Number.NEGATIVE_INFINITY;
@@ -50,7 +57,8 @@ export class TlsWriteSize {
     const largest = isLarge ? Math.max(...blocks.map(({ length }) => length)) : joined;
     const growth = largest - this.#freeBytes;
     if (growth <= 0) return blocks;
-    if (this.#budget.keptBytes + growth > this.#budget.bytesMax && !this.#becomesBusy(bytes)) {
+    const excess = this.#budget.keptBytes + growth - this.#budget.bytesMax;
+    if (excess > 0 && excess > this.#extraBytesAfter(bytes)) {
       this.#split(true);
       return blocks.flatMap(recordsOf);
     }
@@ -60,12 +68,15 @@ export class TlsWriteSize {
     return blocks;
   }
 
-  #becomesBusy(bytes: number): boolean {
+  /** Counts a write beyond the budget, and returns the connection's reserve. */
+  #extraBytesAfter(bytes: number): number {
     const now = performance.now();
-    if (now - this.#splitSinceMs > BUSY.ms) [this.#splitSinceMs, this.#splitBytes] = [now, 0];
+    if (now - this.#splitSinceMs > WINDOW_MS) [this.#splitSinceMs, this.#splitBytes] = [now, 0];
     this.#splitBytes += bytes;
-    this.#isBusy ||= this.#splitBytes >= BUSY.bytes;
-    return this.#isBusy;
+    for (const { sentBytes, extraBytes } of RESERVES) {
+      if (this.#splitBytes >= sentBytes) this.#extraBytes = Math.max(this.#extraBytes, extraBytes);
+    }
+    return this.#extraBytes;
   }
 
   /** A Writable without `_writev` hands over one chunk at a time. */

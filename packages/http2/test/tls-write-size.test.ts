@@ -47,11 +47,24 @@ test("past the budget a quiet connection writes single records, until another ha
   t.is(await second.send(100_000), 100_000);
 });
 
-test("a busy connection gets large writes whatever the budget", async (t) => {
+test("a busy connection gets large writes beyond the budget", async (t) => {
   const { send } = connection({ keptBytes: 0, bytesMax: 0 });
   t.is(await send(600_000), 16_000);
   t.is(await send(600_000), 600_000);
   t.is(await send(10, 10_000, 10_000), 20_000, "waiting writes are joined again");
+});
+
+test("a megabyte to each of many nodes keeps bounded memory, and leaves some for a large list", (t) => {
+  const budget = { keptBytes: 0, bytesMax: 0 };
+  const block = Buffer.alloc(1 << 20);
+  const writer = () => {
+    const size = new TlsWriteSize(new RecordingSocket() as unknown as Socket, budget);
+    return () => size.piecesOf([block], block.length).length;
+  };
+  for (let node = 0; node < 1_000; node++) writer()();
+  t.true(budget.keptBytes <= 32 << 20, `${budget.keptBytes} bytes`);
+  const pieces = Array.from({ length: 40 }, writer());
+  t.deepEqual([pieces[0], pieces.at(-1)], [66, 1]);
 });
 
 test("large writes that wait are not joined", async (t) => {
