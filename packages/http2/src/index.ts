@@ -7,6 +7,7 @@ export { CompressionError, type HeaderField, HpackDecoder } from "./hpack-decode
 export { decodeHuffman } from "./huffman.ts";
 export { flushConnections } from "./outbox.ts";
 export { readInto, readIntoPool } from "./read-into.ts";
+export { boundTlsWrites } from "./request/bound-tls-writes.ts";
 export { Http1Request } from "./request/http1-request.ts";
 export { Http1Upgrade, isUpgrade } from "./request/http1-upgrade.ts";
 export { Http2Request } from "./request/http2-request.ts";

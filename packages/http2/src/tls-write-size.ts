@@ -9,7 +9,7 @@
 import type { Socket } from "node:net";
 
 /** With its overhead this fits the buffer that every connection has. */
-const RECORD_BYTES = 16_000;
+export const RECORD_BYTES = 16_000;
 const JOINED_BYTES_MAX = 64 << 10;
 /** V8 counts these buffers, and collects the whole heap for each 64 MB of them. */
 const KEPT_BYTES_MAX = 24 << 20;
@@ -55,17 +55,21 @@ export class TlsWriteSize {
     const isLarge = joined > JOINED_BYTES_MAX;
     this.#split(isLarge);
     const largest = isLarge ? Math.max(...blocks.map(({ length }) => length)) : joined;
+    if (this.mayWrite(largest, bytes)) return blocks;
+    this.#split(true);
+    return blocks.flatMap(recordsOf);
+  }
+
+  /** Whether `largest` of `bytes` more may go in one write; if so, its buffer counts from now on. */
+  mayWrite(largest: number, bytes: number): boolean {
     const growth = largest - this.#freeBytes;
-    if (growth <= 0) return blocks;
+    if (growth <= 0) return true;
     const excess = this.#budget.keptBytes + growth - this.#budget.bytesMax;
-    if (excess > 0 && excess > this.#extraBytesAfter(bytes)) {
-      this.#split(true);
-      return blocks.flatMap(recordsOf);
-    }
+    if (excess > 0 && excess > this.#extraBytesAfter(bytes)) return false;
     if (this.#freeBytes === RECORD_BYTES) this.#socket.once("close", () => this.#release());
     this.#budget.keptBytes += growth;
     this.#freeBytes = largest;
-    return blocks;
+    return true;
   }
 
   /** Counts a write beyond the budget, and returns the connection's reserve. */

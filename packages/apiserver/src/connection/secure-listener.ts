@@ -13,6 +13,7 @@ import { createSecureContext, DEFAULT_CIPHERS, type SecureContext, type TLSSocke
 import { trustIntermediates } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import {
+  boundTlsWrites,
   H2Connection,
   type H2ConnectionOptions,
   Http1Request,
@@ -142,6 +143,7 @@ export class SecureListener {
         return;
       }
       stalled.add(socket);
+      boundTlsWrites(socket);
       for (const accept of acceptHttp1) accept.call(server, socket);
     });
     // An error in a handshake or mid-connection affects only that connection.
