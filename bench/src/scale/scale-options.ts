@@ -26,6 +26,7 @@ rows:
   --without-peer      Quorate alone
   --operations N      lease renewals and gets; a third as many Events and node patches,
                       a fortieth as many Service changes (default: --pods, at most 10000)
+  --service-bytes N   size of an annotation that each Service change sets (default: none)
   --rounds N          measurements of each list row (default 3)
 
 envelope, storm, churn:
@@ -44,7 +45,7 @@ const COMMANDS = {
     nodes: 500,
     pods: 10_000,
     seconds: 1,
-    flags: ["only", "without-peer", "operations", "rounds", "profile"],
+    flags: ["only", "without-peer", "operations", "service-bytes", "rounds", "profile"],
   },
   envelope: {
     nodes: 5_000,
@@ -64,7 +65,7 @@ const COMMANDS = {
 const TEXT = { type: "string" } as const;
 const FLAGS = {
   ...{ nodes: TEXT, pods: TEXT, clients: TEXT, json: TEXT, client: TEXT, profile: TEXT, "profile-dir": TEXT },
-  ...{ only: TEXT, operations: TEXT, rounds: TEXT, "service-rate": TEXT },
+  ...{ only: TEXT, operations: TEXT, rounds: TEXT, "service-rate": TEXT, "service-bytes": TEXT },
   ...{ rate: TEXT, seconds: TEXT, "list-seconds": TEXT, lists: TEXT, data: TEXT, minutes: TEXT },
   "member-arg": { type: "string", multiple: true },
   "without-peer": { type: "boolean" },
@@ -108,6 +109,8 @@ export function parseScaleOptions(args: string[]) {
   if (profile !== undefined)
     checkNames("profile", [profile], command === "rows" ? only : ["steady", "reconnect"]);
   else if (values["profile-dir"]) throw new Error("--profile-dir has no effect without --profile");
+  if (values["service-bytes"] && !only.includes("service"))
+    throw new Error("--service-bytes has no effect without the row service");
   const pods = number("pods", defaults.pods);
   return {
     command,
@@ -125,6 +128,7 @@ export function parseScaleOptions(args: string[]) {
     rounds: number("rounds", 3),
     rate: number("rate", 100),
     serviceRate: values["service-rate"] === undefined ? 0 : number("service-rate", 0),
+    serviceBytes: values["service-bytes"] === undefined ? 0 : number("service-bytes", 0),
     seconds: number("seconds", defaults.seconds),
     listSeconds: number("list-seconds", 30),
     lists,

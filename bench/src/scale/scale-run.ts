@@ -96,11 +96,11 @@ export class ScaleRun {
 
   /** Controllers connect to the member `first`. */
   client(target: Target, first = 0): ScaleClient {
-    const { nodes, pods, clients, command } = this.options;
+    const { nodes, pods, clients, serviceBytes, command } = this.options;
     const endpoints = [...target.endpoints.slice(first), ...target.endpoints.slice(0, first)];
     // The rows have no owners: Quorate's garbage collector would count, and none runs beside the peer.
     const isSteady = command !== "rows";
-    const cluster = { nodes, pods, clients, watchTimeouts: isSteady, owners: isSteady };
+    const cluster = { nodes, pods, clients, serviceBytes, watchTimeouts: isSteady, owners: isSteady };
     const client: ScaleClient = new GoProgram(this.#program, target, {
       ...cluster,
       endpoints,

@@ -25,6 +25,8 @@ type settings struct {
 	WatchTimeouts bool
 	// Each app's pods belong to a ReplicaSet, which a garbage collector has to track.
 	Owners bool
+	// The size of the annotation that a Service change sets, besides its time.
+	ServiceBytes int
 }
 
 type order struct {

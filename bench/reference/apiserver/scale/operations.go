@@ -4,6 +4,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	authentication "k8s.io/api/authentication/v1"
@@ -109,7 +110,8 @@ func (c *cluster) getAsPod(pod int) {
 
 // A change that every node gets, as its kube-proxy gets each change of an EndpointSlice.
 func (c *cluster) changeService() {
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"changed":"%d"}}}`, time.Now().UnixNano())
+	padding := strings.Repeat("x", c.ServiceBytes)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"changed":"%d%s"}}}`, time.Now().UnixNano(), padding)
 	c.controller.patch(in(agentNamespace)+"services/"+serviceName, patch)
 	c.serviceEvents.add("MODIFIED", []byte(serviceName))
 }
