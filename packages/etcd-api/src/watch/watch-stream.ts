@@ -4,7 +4,8 @@
  * events keep the order of revisions, and a revision is not split unless the client allows fragments.
  *
  * Bound: at most PENDING_BYTES_MAX are queued for a slow client; beyond that the watch is suspended, and
- * resumes from the history once the client has caught up.
+ * resumes from the history once the client has caught up. They wait as shared batches; messages and reads
+ * of the history are copies for one client, and are made only as it reads.
  */
 
 import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
@@ -45,6 +46,8 @@ const PENDING_BYTES_MAX = 8 * 2 ** 20;
 const ROUND_BYTES_MAX = 2 * 2 ** 20;
 /** Several revisions go in one message up to this size. */
 const MESSAGE_BYTES = 512 * 2 ** 10;
+/** Bound: encoded events that a watch reads from the history before it waits for them to be sent. */
+const READ_AHEAD_BYTES = 512 * 2 ** 10;
 /** Bound: watches of one stream. */
 const WATCHES_MAX = 100_000;
 /** One in so many event messages is timed, and weighted accordingly. */
@@ -69,6 +72,9 @@ interface StreamWatch {
   next: number;
   /** The revision that the client asked to start at; 0 for "now". */
   readonly startRevision: number;
+  /** The store's revision when the watch last started, and the bytes of the events before it so far. */
+  historyEnd: number;
+  historyBytes: number;
 }
 
 /** One stream's watches. */
@@ -148,6 +154,8 @@ export class WatchStream {
       earlier: undefined,
       next: message.start_revision || this.#backend.store().revision + 1,
       startRevision: message.start_revision,
+      historyEnd: 0,
+      historyBytes: 0,
     };
     this.#watches.set(id, watch);
     this.#control({ watch_id: id, created: true });
@@ -208,6 +216,8 @@ export class WatchStream {
   #start(watch: StreamWatch): void {
     this.#resting.delete(watch);
     watch.earlier = undefined;
+    watch.historyEnd = this.#backend.store().revision;
+    watch.historyBytes = 0;
     const request = { ...watch.request, startRevision: watch.next };
     watch.watch = this.#kv.watch(request, {
       batch: (batch) => this.#batch(watch, batch),
@@ -247,7 +257,9 @@ export class WatchStream {
     }
     watch.next = Math.max(watch.next, batch.revision + 1);
     this.#pendingBytes += sizeOf(encoded);
+    if (batch.revision < watch.historyEnd) watch.historyBytes += sizeOf(encoded);
     if (this.#pendingBytes > PENDING_BYTES_MAX && this.#blocked) this.#letGo(watch);
+    else if (watch.historyBytes > READ_AHEAD_BYTES) this.#rest(watch);
     // Compat: kube-apiserver's consistent lists wait for progress.
     else if (batch.changes.length === 0 || this.#pendingBytes > ROUND_BYTES_MAX) this.#flushSoon();
   }
@@ -264,12 +276,12 @@ export class WatchStream {
     if (!first) return;
     for (const pending of watch.pending) this.#pendingBytes -= sizeOf(pending);
     watch.pending = [];
-    watch.watch?.cancel();
     watch.next = first.batch.revision;
     this.#rest(watch);
   }
 
   #rest(watch: StreamWatch): void {
+    watch.watch?.cancel();
     watch.watch = undefined;
     this.#resting.add(watch);
     this.#flushSoon();
@@ -344,8 +356,9 @@ export class WatchStream {
 
   #flushWatch(watch: StreamWatch): void {
     const pending = watch.pending;
+    let at = 0;
     watch.pending = [];
-    for (let at = 0; at < pending.length; ) {
+    while (at < pending.length && !this.#blocked) {
       const first = pending[at]!;
       this.#pendingBytes -= sizeOf(first);
       at++;
@@ -382,6 +395,13 @@ export class WatchStream {
         revision = next.batch.revision;
       }
       this.#sendEvents(watch, revision, [joined(events)], count);
+    }
+    if (at < pending.length) {
+      watch.pending = pending.slice(at);
+      this.#dirty.add(watch);
+    } else if (at > 0 && this.#resting.has(watch)) {
+      // Not only once the stream is idle, which its other watches could prevent.
+      this.#start(watch);
     }
   }
 
