@@ -16,6 +16,7 @@ import {
 } from "node:tls";
 import { CodedError, trustIntermediates } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
+import { boundTlsWrites } from "@quorate/http2";
 import type { GrpcServer } from "./grpc/grpc-server.ts";
 
 const HELLO_MS = 10_000;
@@ -233,6 +234,7 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
     }
     socket.setNoDelay(true);
     const isHttp2 = socket.alpnProtocol === "h2";
+    if (!isHttp2) boundTlsWrites(socket);
     if (targets.ready) void targets.ready.then(() => deliver(targets, socket, isHttp2));
     else deliver(targets, socket, isHttp2);
   });

@@ -19,7 +19,7 @@ const ROOM_BYTES_MIN = 1024;
  * The socket has taken all. `drain` is no use, since a share can be below its high water mark. Safety: it is
  * an event of the socket, which `guardStream` covers, unlike a write's callback.
  */
-const EMPTIED = Symbol("emptied");
+const EMPTIED = "quorate:emptied";
 
 const threadBudget = new WriteBudget();
 

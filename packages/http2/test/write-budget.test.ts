@@ -60,7 +60,7 @@ test("an event for a thousand slow connections is not copied for each", async (t
   last.flow();
   while (last.stream.queuedBytes > 0) await nextTurn();
   await nextTurn();
-  await new Promise((ended) => last.socket.end(ended));
+  await once(last.socket.end(), "finish");
   t.true(payloadOf(Buffer.concat(last.written)).equals(event));
 });
 
