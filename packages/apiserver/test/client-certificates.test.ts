@@ -45,6 +45,8 @@ const NO_PATH = extension("551d13", sequence(tlv(0x01, [0xff]), tlv(0x02, [0])),
 const ONLY_EXAMPLE = extension("551d1e", sequence(tlv(0xa0, sequence(tlv(0x82, "example.com")))));
 const EXPIRED = { notBeforeMs: Date.now() - 2e6, notAfterMs: Date.now() - 1e6 };
 const kubeletClient = name(o("system:masters"), cn("kube-apiserver-kubelet-client"));
+const sameKeys = { issuer: root, keys: generateKeyPairSync("ec", { namedCurve: "P-256" }) };
+const [lapsed, renewed] = [ca("issuing", { ...sameKeys, ...EXPIRED }), ca("issuing", sameKeys)];
 const CASES: readonly (readonly [string, Issued[], string])[] = [
   ["plain", [jane([])], "jane dev"],
   ["keyEncipherment alone", [jane([ENCIPHERMENT])], "jane dev"],
@@ -52,6 +54,8 @@ const CASES: readonly (readonly [string, Issued[], string])[] = [
   ["nsCertType=server", [jane([extension("6086480186f8420101", tlv(0x03, [6, 0x40]))])], "jane dev"],
   ["anyExtendedKeyUsage", [jane([usage("551d2500")])], "jane dev"],
   ["two intermediates", below({}, {}), "jane dev"],
+  ["an intermediate after its expired version", [jane([], { issuer: renewed }), lapsed, renewed], "jane dev"],
+  ["only the expired version", [jane([], { issuer: renewed }), lapsed], "refused"],
   ["a front proxy", [jane([ENCIPHERMENT], { issuer: proxies })], "refused"],
   ["serverAuth alone", [jane([SERVER_AUTH])], "refused"],
   ["expired", [jane([ENCIPHERMENT], EXPIRED)], "refused"],

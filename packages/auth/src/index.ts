@@ -17,6 +17,7 @@ export { CaBundle } from "./authentication/ca-bundle.ts";
 export { CertificateAuthenticator } from "./authentication/certificate-authenticator.ts";
 export {
   type CertifiedSocket,
+  type PeerChain,
   type PresentedCertificate,
   readPresentedCertificate,
   type TrustedCaBundles,

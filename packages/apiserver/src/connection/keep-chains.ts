@@ -3,7 +3,8 @@
  * are read before that.
  */
 import type { Server } from "node:https";
-import { type DetailedPeerCertificate, TLSSocket } from "node:tls";
+import { TLSSocket } from "node:tls";
+import type { PeerChain } from "@quorate/auth";
 
 /** For all connections of `server`: `getPeerCertificate` has the whole chain. */
 export function keepChains(server: Server): void {
@@ -12,9 +13,12 @@ export function keepChains(server: Server): void {
   server.on("keylog", (_line, socket) => {
     if (seen.has(socket)) return;
     seen.add(socket);
+    // The system's time, as in OpenSSL's verification.
+    const handshakeAtMs = Date.now();
     socket.prependOnceListener("secure", () => {
-      const shown = socket.getPeerCertificate(true) as DetailedPeerCertificate | null;
+      const shown = socket.getPeerCertificate(true) as PeerChain | null;
       if (shown === null) return;
+      shown.handshakeAtMs = handshakeAtMs;
       const issuer = shown.issuerCertificate;
       // A certificate signed directly by a CA is still available later, to the first caller.
       const isLasting = issuer !== undefined && issuer.issuerCertificate !== issuer;

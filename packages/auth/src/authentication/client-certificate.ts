@@ -18,6 +18,11 @@ const CHAIN_LENGTH_MAX = 16;
 /** The part of a TLS socket that is read here; a socket behind an HTTP/2 session offers it too. */
 export type CertifiedSocket = Pick<TLSSocket, "authorized" | "getPeerCertificate">;
 
+/** What `getPeerCertificate(true)` returns, with the time of the handshake if the listener records it. */
+export interface PeerChain extends DetailedPeerCertificate {
+  handshakeAtMs?: number;
+}
+
 /** The CAs of a port. */
 export interface TrustedCaBundles {
   readonly users: CaBundle;
@@ -53,7 +58,7 @@ export function readPresentedCertificate(
   authorities: TrustedCaBundles,
   nowMs: number,
 ): PresentedCertificate {
-  const shown = socket.getPeerCertificate(true) as DetailedPeerCertificate | undefined;
+  const shown = socket.getPeerCertificate(true) as PeerChain | undefined;
   if (shown?.subject === undefined) return NONE;
   const certificate = describe(shown);
   if (certificate === undefined) return UNKNOWN;
@@ -64,8 +69,12 @@ export function readPresentedCertificate(
   }
   const chain = shownChain.map(({ raw }) => nodeCertificateOf(raw));
   let issuersExpireAtMs = Number.POSITIVE_INFINITY;
+  // Compat: of several versions of an intermediate Node shows the first that was sent, and OpenSSL takes a
+  // valid one. So one that had expired before an authorized handshake stands for its renewal.
+  const verifiedAtMs = (socket.authorized && shown.handshakeAtMs) || Number.NEGATIVE_INFINITY;
   const isValid = (path: readonly X509Certificate[]): boolean => {
-    const expiresAtMs = Math.min(...path.slice(1).map(({ validTo }) => Date.parse(validTo)));
+    const ends = path.slice(1).map(({ validTo }) => Date.parse(validTo));
+    const expiresAtMs = Math.min(...ends.filter((end, at) => end > verifiedAtMs || at === ends.length - 1));
     if (nowMs >= expiresAtMs) return false;
     const der = path.map(({ raw }) => raw);
     if (!socket.authorized && !isValidClientChain(der, nowMs)) return false;
