@@ -1,4 +1,5 @@
 /** How far a restore moves the revision, so that it passes all that clients have seen (ADR 0016). */
+import { CodedError } from "@quorate/base";
 import { StoppedDirectory } from "@quorate/disk";
 import { metaNameOf, RESTORE_REVISION_BUMP, readMarks, STATE_RANGES } from "@quorate/mvcc";
 
@@ -18,6 +19,8 @@ export async function revisionOfDirectory(path: string): Promise<number> {
     for await (const page of store.pages(STATE_RANGES.meta)) {
       for (const [key, value] of page) meta.set(metaNameOf(key), value);
     }
+    // Safety: a state whose files are lost opens as an empty one.
+    if (meta.size === 0) throw new CodedError("STATE_DAMAGED", "it holds no state");
     return readMarks(meta).revision;
   } finally {
     await directory.close();

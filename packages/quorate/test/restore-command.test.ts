@@ -1,4 +1,4 @@
-import { readFile, rename, writeFile } from "node:fs/promises";
+import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import test, { type ExecutionContext } from "ava";
@@ -43,6 +43,8 @@ test("a restore passes the revision of the local cluster that it replaces", asyn
   t.regex(low.stderr, /warning: revisions go back from 3000000004/);
   await writeFile(join(member, "member.json"), "damaged");
   t.regex((await restore("cluster")).stderr, /warning: the revision of \S+m1 can't be read/);
+  await rm(join(member, "state"), { recursive: true });
+  t.regex((await restore("cluster")).stderr, /m1 can't be read.*holds no state/);
 });
 
 test("members that were restored with different bumps belong to different clusters", async (t) => {
