@@ -2,11 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { keysAtWork } from "@quorate/client/work-queue";
 import type { JsonObject } from "@quorate/object";
 import test from "ava";
-import {
-  attributesClassProtection,
-  claimProtection,
-  volumeProtection,
-} from "../src/protection/storage-protection.ts";
+import { attributesClassProtection, claimProtection } from "../src/protection/storage-protection.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
 
@@ -42,53 +38,6 @@ test("a claim stays while a scheduled pod uses it, and goes with the pod", async
   await plane.until(["", "persistentvolumeclaims", "default", "used"], (claim) => claim === undefined);
   t.pass();
 });
-
-const STORAGE = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-const VOLUME = { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, hostPath: { path: "/a" } };
-
-for (const [protect, group, kind, short, fields] of [
-  [claimProtection, "", "PersistentVolumeClaim", "pvc", { spec: STORAGE }],
-  [volumeProtection, "", "PersistentVolume", "pv", { spec: VOLUME }],
-  [
-    attributesClassProtection,
-    "storage.k8s.io",
-    "VolumeAttributesClass",
-    "vac",
-    { driverName: "disk.example.com", parameters: { iops: "1" } },
-  ],
-] as const) {
-  test(`a ${kind} that lacks its finalizer gets it, also after an update has dropped it`, async (t) => {
-    const plane = await controlPlane(t);
-    const resource = `${kind.toLowerCase()}${short === "vac" ? "es" : "s"}`;
-    const namespace = short === "pvc" ? "default" : "";
-    const metadata = { name: "a", namespace, finalizers: ["example.com/other"] };
-    await plane.create(group, resource, {
-      kind,
-      apiVersion: group ? `${group}/v1` : "v1",
-      metadata,
-      ...fields,
-    });
-    const protection = protect(plane);
-    protection.start();
-    t.teardown(() => protection.stop());
-    const at = [group, resource, namespace, "a"] as const;
-    const finalizer = `kubernetes.io/${short}-protection`;
-    const untilProtected = async () =>
-      (await plane.until(at, (one) => one!.metadata.finalizers?.includes(finalizer) === true))!.metadata;
-    t.deepEqual((await untilProtected()).finalizers, ["example.com/other", finalizer]);
-    const store = plane.store(group, resource);
-    const context = serverContext(plane.clock, namespace);
-    await store.update(
-      namespace,
-      "a",
-      (one) => ({ ...one!, metadata: { ...one!.metadata, finalizers: [] } }),
-      context,
-    );
-    t.deepEqual((await untilProtected()).finalizers, [finalizer]);
-    await store.delete(namespace, "a", {}, context);
-    await plane.until(at, (one) => one === undefined);
-  });
-}
 
 /** A scheduled pod with an ephemeral volume, and a terminating claim of that volume's name. */
 async function createWithClaim(plane: ControlPlane, name: string, isOwned = true): Promise<void> {
