@@ -13,11 +13,6 @@ const WRITE_SEATS_MAX = 10;
 const WATCHERS_PER_SEAT = 10;
 /** How long a seat is busy notifying watchers of a change. */
 const NOTIFY_MS = 5;
-/**
- * Deviation: kube-apiserver has no bound. Here thousands of watchers get a resource's events in batches, and
- * without one, 35 changes a second that 5,000 nodes watch would take all seats of `workload-high`.
- */
-const NOTIFY_TOTAL_MS_MAX = 100;
 
 /** The size of a list. */
 export interface ListedObjects {
@@ -44,6 +39,5 @@ export function estimateWrite(watchers: number, heldBytes: number, widest: numbe
   if (watchers < WATCHERS_PER_SEAT) return heldBytes === 0 ? ONE_SEAT : { ...ONE_SEAT, bytes: heldBytes };
   const wanted = Math.ceil(watchers / WATCHERS_PER_SEAT);
   const finalSeats = Math.min(wanted, widest, WRITE_SEATS_MAX);
-  const extraMs = Math.min((wanted * NOTIFY_MS) / finalSeats, NOTIFY_TOTAL_MS_MAX);
-  return { initialSeats: 1, finalSeats, extraMs, bytes: heldBytes };
+  return { initialSeats: 1, finalSeats, extraMs: (wanted * NOTIFY_MS) / finalSeats, bytes: heldBytes };
 }

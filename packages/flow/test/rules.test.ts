@@ -146,5 +146,4 @@ test("lists take seats by their bytes, writes by who hears of them", (t) => {
   t.like(estimateWrite(25, 0, 10), { initialSeats: 1, finalSeats: 3, extraMs: 5 });
   // The same work on fewer seats takes longer.
   t.like(estimateWrite(1_000, 0, 10), { finalSeats: 10, extraMs: 50 });
-  t.like(estimateWrite(5_000, 0, 10), { finalSeats: 10, extraMs: 100 });
 });
