@@ -1,7 +1,7 @@
 /** How far a restore moves the revision, so that it passes all that clients have seen (ADR 0016). */
 import { CodedError } from "@quorate/base";
 import { StoppedDirectory } from "@quorate/disk";
-import { metaNameOf, RESTORE_REVISION_BUMP, readMarks, STATE_RANGES } from "@quorate/mvcc";
+import { RESTORE_REVISION_BUMP, readMarks, readMetaRecords } from "@quorate/mvcc";
 
 /** The multiple of a billion that takes `revision` past `seen`. */
 export function bumpPast(revision: number, seen = 0): number {
@@ -15,10 +15,7 @@ export async function revisionOfDirectory(path: string): Promise<number> {
   const directory = await StoppedDirectory.open(path);
   try {
     const { store } = await directory.openState();
-    const meta = new Map<string, Uint8Array>();
-    for await (const page of store.pages(STATE_RANGES.meta)) {
-      for (const [key, value] of page) meta.set(metaNameOf(key), value);
-    }
+    const meta = await readMetaRecords(store);
     // Safety: a state whose files are lost opens as an empty one.
     if (meta.size === 0) throw new CodedError("STATE_DAMAGED", "it holds no state");
     return readMarks(meta).revision;

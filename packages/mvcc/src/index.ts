@@ -78,6 +78,7 @@ export {
   readAuth,
   readLease,
   readMarks,
+  readMetaRecords,
   readRevision,
   STATE_RANGES,
   type StateMarks,

@@ -7,6 +7,7 @@ import { decodeWithBytes, encodeWithBytes } from "./auth-request.ts";
 import type { AuthRole, AuthUser } from "./auth-store.ts";
 import type { KeyValue } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
+import type { OrderedStore } from "./ordered-store.ts";
 import {
   AUTH_RECORDS,
   asBuffer,
@@ -128,6 +129,15 @@ export interface StateMarks {
   readonly compactionDone: number;
   readonly appliedIndex: number;
   readonly appliedTerm: number;
+}
+
+/** The records of `STATE_RANGES.meta` in a state, by name. */
+export async function readMetaRecords(store: OrderedStore): Promise<Map<string, Uint8Array>> {
+  const meta = new Map<string, Uint8Array>();
+  for await (const page of store.pages(STATE_RANGES.meta)) {
+    for (const [key, value] of page) meta.set(metaNameOf(key), value);
+  }
+  return meta;
 }
 
 /** The marks among the records of `STATE_RANGES.meta`, by name. */

@@ -10,7 +10,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, CodedError, hasCode, messageOf, SystemClock } from "@quorate/base";
 import { REPLACE_MEMBER } from "@quorate/disk";
-import { metaNameOf, type OrderedStore, readMarks, STATE_RANGES, type StatePoint } from "@quorate/mvcc";
+import { type OrderedStore, readMarks, readMetaRecords, type StatePoint } from "@quorate/mvcc";
 import {
   BOOTSTRAP_POINT,
   ControlClient,
@@ -179,11 +179,7 @@ async function connected<Result>(
 }
 
 async function appliedPointOf(disk: OrderedStore): Promise<StatePoint> {
-  const meta = new Map<string, Uint8Array>();
-  for await (const page of disk.pages(STATE_RANGES.meta)) {
-    for (const [key, value] of page) meta.set(metaNameOf(key), value);
-  }
-  const { appliedIndex: index, appliedTerm: term } = readMarks(meta);
+  const { appliedIndex: index, appliedTerm: term } = readMarks(await readMetaRecords(disk));
   return { index, term };
 }
 
