@@ -6,7 +6,7 @@
 
 import type { AccessAttributes } from "@quorate/auth";
 import { type UserInfo, userInfoJson } from "@quorate/auth";
-import { type Clock, escapeControlCharacters } from "@quorate/base";
+import type { Clock } from "@quorate/base";
 import {
   formatMicroTime,
   goJson,
@@ -19,7 +19,7 @@ import {
   type Status,
 } from "@quorate/object";
 import type { AuditRule, AuditStage } from "./audit-policy.ts";
-import { type AuditEvent, CHUNK_LENGTH, TRUNCATED } from "./event-forms.ts";
+import { type AuditEvent, CHUNK_LENGTH, chunkOf, TRUNCATED } from "./event-forms.ts";
 import { quoted, quotedWord } from "./quoted.ts";
 
 /** Where events go. */
@@ -247,10 +247,6 @@ export class AuditRecord {
     const agent = isLong ? `${userAgent.slice(0, USER_AGENT_LENGTH_MAX)}...TRUNCATED` : userAgent;
     return agent === "" ? text : `${text},"userAgent":${quotedWord(agent)}`;
   }
-}
-
-function chunkOf(json: string): Buffer {
-  return Buffer.from(escapeControlCharacters(json, "json"));
 }
 
 /** The part of a Status that an event records, without kind and apiVersion. */

@@ -1,4 +1,5 @@
 /** The forms of an event. The truncated and legacy ones parse its JSON again: only their users pay for it. */
+import { escapeControlCharacters } from "@quorate/base";
 import {
   goJson,
   goQuote,
@@ -26,6 +27,11 @@ export interface ChunkedEvent {
 
 /** Bound: the text that is escaped, encoded or sent at once. */
 export const CHUNK_LENGTH: number = 1 << 20;
+
+/** A part of an event's JSON as it is written. */
+export function chunkOf(json: string): Buffer {
+  return Buffer.from(escapeControlCharacters(json, "json"));
+}
 
 /** One line of JSON, without its line end. */
 export type AuditEvent = string | ChunkedEvent;

@@ -7,7 +7,7 @@ import type { Clock, Log, Timer } from "@quorate/base";
 import { escapeControlCharacters, messageOf } from "@quorate/base";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
-import { type AuditEvent, type ChunkedEvent, legacyLine } from "./event-forms.ts";
+import { type AuditEvent, type ChunkedEvent, chunkOf, legacyLine } from "./event-forms.ts";
 import { LostEvents } from "./lost-events.ts";
 import { PendingLines } from "./pending-lines.ts";
 import { RotatingFile, type RotationLimits } from "./rotating-file.ts";
@@ -116,8 +116,7 @@ export class AuditLogBackend implements AuditSink {
       this.#lost.overflowed();
       return false;
     }
-    const encoded = (json: string) => Buffer.from(escapeControlCharacters(json, "json"));
-    const chunks = [encoded(head), ...items, encoded(`${tail}\n`)];
+    const chunks = [chunkOf(head), ...items, chunkOf(`${tail}\n`)];
     const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
     const outcome = new Promise<boolean>((kept) => this.#longLines.push({ chunks, bytes, kept }));
     this.#start();
