@@ -5,7 +5,6 @@
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
-import type { Log } from "@quorate/base";
 import { hasCode, SystemClock, systemRandom } from "@quorate/base";
 import {
   isSignedBy,
@@ -22,7 +21,7 @@ import { checkPortFree } from "@quorate/host/port-probe";
 import type { Kv } from "@quorate/mvcc";
 import type { StoreOverride } from "@quorate/registry";
 import type { SharedOverride, WorkersPlan } from "../workers/workers-plan.ts";
-import { type Logger, levelOfVerbosity } from "./member-log.ts";
+import { asLog, type Logger, levelOfVerbosity } from "./member-log.ts";
 import type { KubeletFiles, MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
 
@@ -139,7 +138,7 @@ export async function serveMemberApi(
 ): Promise<MemberApi> {
   const { serveApi } = await import("./serve-api.ts");
   const clock = new SystemClock();
-  const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
+  const say = asLog(log);
   const { workers, overrides } = store;
   // Read at each start of a worker, since the level may have changed.
   const logging = () => ({ level: log.level, member: options.name, format: options.logFormat });

@@ -1,6 +1,6 @@
 /** The log of a member on stdout, by pino: JSON lines for machines, readable ones at a terminal. */
 import { isatty } from "node:tty";
-import { escapeControlCharacters } from "@quorate/base";
+import { escapeControlCharacters, type Log } from "@quorate/base";
 import { LogDestination } from "@quorate/host/log-destination";
 import { type Logger, pino } from "pino";
 import { readableLine } from "./log-line.ts";
@@ -41,4 +41,9 @@ export function openLog(level: string, member: string, format?: LogFormat): Logg
     { write },
   );
   return log;
+}
+
+/** The logger as the `Log` that the other packages take. */
+export function asLog(logger: Logger): Log {
+  return (level, message, fields) => logger[level](fields ?? {}, message);
 }

@@ -16,7 +16,7 @@ import {
   serveMemberApi,
   untilStoreResponds,
 } from "./member-api.ts";
-import type { Logger } from "./member-log.ts";
+import { asLog, type Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { openObjectEtcd, openOverrideStores } from "./override-stores.ts";
 import type { RunningApi } from "./serve-api.ts";
@@ -31,7 +31,7 @@ function openElection(options: MemberOptions, kv: Kv, log: Logger): StoreElectio
   return new StoreElection({
     kv,
     clock: new SystemClock(),
-    log: (level, message, fields) => log[level](fields ?? {}, message),
+    log: asLog(log),
     key: options.apiServer.keyPrefix + LEADER_KEY,
     identity: identityOf(options),
   });

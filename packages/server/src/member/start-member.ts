@@ -26,7 +26,7 @@ import {
   serveMemberApi,
   untilStoreResponds,
 } from "./member-api.ts";
-import type { Logger } from "./member-log.ts";
+import { asLog, type Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { settled, stopOpeningApi } from "./stop-opening-api.ts";
 import { yieldLeadership } from "./yield-leadership.ts";
@@ -170,9 +170,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
     workers,
     overrides,
   });
-  const yielding = yieldLeadership(replica, new SystemClock(), (level, message, fields) =>
-    log[level](fields ?? {}, message),
-  );
+  const yielding = yieldLeadership(replica, new SystemClock(), asLog(log));
   opening.then(yielding.cancel, yielding.cancel);
   const failedToOpen = new Promise<Error>((resolve) => {
     opening.catch((error: Error) => resolve(error));
