@@ -2,7 +2,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { Agent, get } from "node:https";
-import { connect } from "node:tls";
+import { connect, type DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { ManualClock, SystemClock } from "@quorate/base";
 import {
   type CertificateOptions,
@@ -164,4 +164,21 @@ test("a client can't swap its verified certificate by renegotiating", async (t) 
     socket.resume().renegotiate({}, (error) => resolve(error ? "refused" : "renegotiated"));
   });
   t.is(outcome, "refused");
+});
+
+test("a client's CA certificates stay in its connection, so that they are freed with it", async (t) => {
+  const tls = { cert: serving.pem, key: keyOf(serving), clientCa: root.pem };
+  const intermediate = ca("intermediate", { issuer: root });
+  const leaf = jane([], { issuer: intermediate });
+  let issuer: unknown;
+  const listener = new SecureListener(tls, DEFAULT_LIMITS, ({ socket }) => {
+    const held = TLSSocket.prototype.getPeerCertificate.call(socket, true) as DetailedPeerCertificate;
+    issuer = held.issuerCertificate?.subject.CN;
+    socket.destroy();
+  });
+  const port = await listener.listen("127.0.0.1", 0);
+  t.teardown(() => void listener.stopAccepting());
+  const client = { cert: leaf.pem + intermediate.pem, key: keyOf(leaf), rejectUnauthorized: false };
+  await once(get({ host: "127.0.0.1", port, agent: false, ...client }), "error");
+  t.is(issuer, "intermediate");
 });

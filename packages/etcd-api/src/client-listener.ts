@@ -14,7 +14,7 @@ import {
   type TLSSocket,
   type TlsOptions,
 } from "node:tls";
-import { CodedError, trustIntermediates } from "@quorate/base";
+import { CodedError, guardSentChains, trustIntermediates } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import { boundTlsWrites } from "@quorate/http2";
 import type { GrpcServer } from "./grpc/grpc-server.ts";
@@ -239,6 +239,7 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
     else deliver(targets, socket, isHttp2);
   });
   trustIntermediates(server);
+  guardSentChains(server);
   server.on("tlsClientError", (error, socket) => {
     // A socket that the client has closed no longer has its address.
     targets.rejected?.(socket.remoteAddress ? `${socket.remoteAddress}:${socket.remotePort}` : "", error);

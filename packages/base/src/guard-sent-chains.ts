@@ -1,0 +1,35 @@
+/**
+ * Node 24.21 and 26.8 ask `getPeerX509Certificate` whether a verified client has a certificate. That call
+ * takes the CA certificates that the client sent out of the connection and never frees them: 8 KiB for each,
+ * up to a MiB for a handshake (nodejs/node#65579).
+ */
+
+interface SocketInside {
+  readonly _handle?: { getPeerX509Certificate?: () => unknown } | null;
+  getPeerCertificate(): { readonly raw?: unknown } | null;
+  prependOnceListener(event: "secure", listener: () => void): unknown;
+}
+
+interface TlsServer {
+  on(event: "keylog", listener: (line: unknown, socket: SocketInside) => void): unknown;
+}
+
+const isPresent = (): boolean => true;
+
+/**
+ * Answers that question in the call's place. `getPeerX509Certificate` can't be used on the server's sockets
+ * afterwards; `getPeerCertificate` can.
+ */
+export function guardSentChains(server: TlsServer): void {
+  const seen = new WeakSet<SocketInside>();
+  // No other event exposes a connection this early. Its key log line is a secret and is never read.
+  server.on("keylog", (_line, socket) => {
+    if (seen.has(socket)) return;
+    seen.add(socket);
+    socket.prependOnceListener("secure", () => {
+      // Safety: a resumed session without a certificate is still left to Node, which does not authorize it.
+      if (socket._handle && socket.getPeerCertificate()?.raw)
+        socket._handle.getPeerX509Certificate = isPresent;
+    });
+  });
+}
