@@ -3,6 +3,7 @@
  * `--version` returns at once, and `store` loads nothing of the API server.
  */
 import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
+import { handleOutputErrors } from "./terminal/output-errors.ts";
 
 /** With this flag no command runs. kube-apiserver's also takes a value. */
 function hasVersionFlag(args: readonly string[]): boolean {
@@ -29,6 +30,7 @@ async function run(words: readonly string[]): Promise<void> {
   }
 }
 
+handleOutputErrors();
 run(process.argv.slice(2)).catch((error: unknown) => {
   process.stderr.write(`quorate: ${failureLine(error)}\n`);
   process.exitCode = exitCodeOf(error);

@@ -61,8 +61,6 @@ function reportChanges(cluster: LocalCluster): void {
 
 async function runCluster(serveArgs: readonly string[], flags: ClusterFlags): Promise<void> {
   const stopping = untilAskedToStop();
-  // The terminal, or the reader of a pipe, may be gone: what was started must still be stopped.
-  for (const output of [process.stdout, process.stderr]) output.on("error", () => {});
   try {
     await runUntilAsked(stopping, [...servedApiArgs(flags), ...backupArgs(flags), ...serveArgs], flags);
   } finally {

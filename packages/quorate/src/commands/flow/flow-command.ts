@@ -34,11 +34,12 @@ const ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
 /** Puts the cursor at the top and clears what is below. */
 const CLEAR = "\x1b[H\x1b[J";
 
-/** Calls `work` with a signal that Ctrl-C raises; resolves if it was raised. */
+/** Calls `work` with a signal that Ctrl-C, or a reader that has gone, raises; resolves if it was raised. */
 async function untilStopped(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   const stopping = untilAskedToStop();
   const controller = new AbortController();
   void stopping.asked.then(() => controller.abort());
+  process.stdout.once("error", () => controller.abort());
   try {
     await work(controller.signal);
   } catch (error) {
