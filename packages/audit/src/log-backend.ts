@@ -11,6 +11,7 @@ import { type AuditEvent, type ChunkedEvent, chunkOf, legacyLine } from "./event
 import { LostEvents } from "./lost-events.ts";
 import { PendingLines } from "./pending-lines.ts";
 import { RotatingFile, type RotationLimits } from "./rotating-file.ts";
+import { StandardOutput } from "./standard-output.ts";
 
 /** Plain data: the flags --audit-log-*. */
 export interface AuditLogSettings extends RotationLimits {
@@ -49,7 +50,7 @@ interface LongLine {
 /** Writes in the order in which events come, but one with a large list after the others that wait. */
 export class AuditLogBackend implements AuditSink {
   readonly #settings: AuditLogSettings;
-  readonly #file: RotatingFile | undefined;
+  readonly #file: RotatingFile | StandardOutput;
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #lines = new PendingLines();
@@ -72,8 +73,9 @@ export class AuditLogBackend implements AuditSink {
     this.#settings = settings;
     this.#clock = clock;
     this.#log = log;
-    if (settings.path === "-") return;
-    this.#file = new RotatingFile(settings.path, settings, clock, log);
+    this.#file =
+      settings.path === "-" ? new StandardOutput() : new RotatingFile(settings.path, settings, clock, log);
+    if (this.#file instanceof StandardOutput) return;
     // Opens the file for the first event, which also reports a failure.
     this.#track(this.#file.append(Buffer.alloc(0)).catch(() => {}));
   }
@@ -92,7 +94,7 @@ export class AuditLogBackend implements AuditSink {
     this.#track(this.#flush());
     while (this.#writing) await this.#writing;
     if (this.#failed) this.#lost.leftAtStop(this.#giveUp(this.#lines.length, this.#longLines.length));
-    await this.#file?.close();
+    await this.#file.close();
   }
 
   get #isWaiting(): boolean {
@@ -137,7 +139,7 @@ export class AuditLogBackend implements AuditSink {
   readonly #writeDue = (): void => {
     if (!this.#isDue) return;
     this.#isDue = false;
-    if (this.#settings.mode !== "batch" && !this.#failed && this.#file) {
+    if (this.#settings.mode !== "batch" && !this.#failed && this.#file instanceof RotatingFile) {
       this.#release(this.#file.appendNow(this.#lines.view()), true);
     }
     if (this.#isWaiting) this.#track(this.#flush());
@@ -158,13 +160,13 @@ export class AuditLogBackend implements AuditSink {
     this.#beingWritten = this.#lines.count;
     try {
       while (left > 0) {
-        const bytes = await this.#append(this.#lines.view().subarray(0, left));
+        const bytes = await this.#file.append(this.#lines.view().subarray(0, left));
         this.#beingWritten -= this.#release(bytes, true);
         left -= bytes;
       }
       for (; longLeft > 0; longLeft--) {
         const { chunks, bytes } = this.#longLines[0]!;
-        await (this.#file?.appendChunks(chunks, bytes) ?? this.#append(Buffer.concat(chunks)));
+        await this.#file.appendChunks(chunks, bytes);
         this.#longLines.shift()!.kept(true);
       }
       if (this.#failed) this.#log("info", "audit events are written again", { path: this.#settings.path });
@@ -191,13 +193,5 @@ export class AuditLogBackend implements AuditSink {
   #giveUp(bytes: number, longLines: number): number {
     for (const { kept } of this.#longLines.splice(0, longLines)) kept(false);
     return this.#release(bytes, false) + longLines;
-  }
-
-  /** Resolves with the bytes of the lines that were written whole. */
-  #append(lines: Buffer): Promise<number> {
-    if (this.#file) return this.#file.append(lines);
-    return new Promise((resolve, reject) => {
-      process.stdout.write(lines, (error) => (error ? reject(error) : resolve(lines.length)));
-    });
   }
 }

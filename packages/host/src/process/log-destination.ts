@@ -5,6 +5,7 @@
  */
 import { openSync, writeSync } from "node:fs";
 
+const STDOUT = 1;
 const WAITING_BYTES_MAX = 2 ** 20;
 const RETRY_MS = 500;
 /** Bound: how long an exiting process waits for a slow reader. */
@@ -37,7 +38,20 @@ export class LogDestination {
       this.#waiting.push(bytes);
       this.#waitingBytes += bytes.length;
     }
-    this.#flush();
+    this.#flushBetweenLines();
+  }
+
+  /** Safety: a pipe takes a long audit event in parts, and a line between them would spoil both. */
+  #flushBetweenLines(): void {
+    if (this.#fd === STDOUT && process.stdout.writableLength > 0) this.#retryLater();
+    else this.#flush();
+  }
+
+  #retryLater(): void {
+    this.#retry ??= setTimeout(() => {
+      this.#retry = undefined;
+      this.#flushBetweenLines();
+    }, RETRY_MS).unref();
   }
 
   /** Flushes the buffer; returns the error, if any. */
@@ -51,10 +65,7 @@ export class LogDestination {
         else this.#waiting.shift();
       }
     } catch (error) {
-      this.#retry ??= setTimeout(() => {
-        this.#retry = undefined;
-        this.#flush();
-      }, RETRY_MS).unref();
+      this.#retryLater();
       return error;
     }
     const lines = this.#missing;
