@@ -366,3 +366,39 @@ test("a dependent whose name has a | is collected", async (t) => {
   await remove(plane, "owner", "Background");
   t.is(await plane.until([group, "roles", NAMESPACE, metadata.name], isGone), undefined);
 });
+
+/** Hands `example.com/v1` to an aggregated API server. */
+const aggregate = (plane: ControlPlane) =>
+  plane.create("apiregistration.k8s.io", "apiservices", {
+    kind: "APIService",
+    apiVersion: "apiregistration.k8s.io/v1",
+    metadata: { name: "v1.example.com" },
+    spec: {
+      ...{ group: "example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1 },
+      service: { namespace: NAMESPACE, name: "dials" },
+    },
+  });
+const REMOTE_OWNER = { apiVersion: "example.com/v1", kind: "Dial", name: "remote", uid: "1" };
+
+test("an owner in an aggregated API server is not looked for in a CRD that the server hides", async (t) => {
+  const plane = await controlPlane(t);
+  await defineConvertedDials(plane);
+  await aggregate(plane);
+  start(t, plane);
+  await create(plane, "kept", [REMOTE_OWNER]);
+  await create(plane, "dangling", [{ ...REMOTE_OWNER, apiVersion: "example.com/v2" }]);
+  await plane.until(at("dangling"), isGone);
+  while (keysAtWork(plane.clock).length > 0) await nextTurn();
+  t.truthy(await plane.find(...at("kept")));
+});
+
+test("an owner in an aggregated API server keeps its dependent, and blocks no other owner", async (t) => {
+  const plane = await controlPlane(t);
+  await aggregate(plane);
+  start(t, plane);
+  const owner = await create(plane, "owner");
+  await create(plane, "shared", [REMOTE_OWNER, ownerOf(owner, { blockOwnerDeletion: true })]);
+  await remove(plane, "owner", "Foreground");
+  await plane.until(at("owner"), isGone);
+  t.deepEqual((await plane.find(...at("shared")))?.metadata.ownerReferences, [REMOTE_OWNER]);
+});

@@ -1,7 +1,8 @@
 /**
  * Classifies owner references: solid (the owner exists), dangling (it does not, or has another uid), or
  * waiting (it is in foreground deletion). The watch cache is used if it has the owner; that an owner is
- * absent is confirmed with the store for as long as its kind is served.
+ * absent is confirmed with the store for as long as its kind is served. An owner in an aggregated API
+ * server can't be looked up, and counts as solid.
  */
 
 import { BoundedCache } from "@quorate/base";
@@ -9,7 +10,7 @@ import type { ObjectMeta, OwnerReference } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 import { parseApiVersion, type ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
-import { findAsStored } from "../write-as-server.ts";
+import { findAsStored, findServedStore } from "../write-as-server.ts";
 import type { OwnerGraph } from "./owner-graph.ts";
 
 /** The finalizer of foreground deletion. */
@@ -53,6 +54,10 @@ export class OwnerLookup {
     };
     for (const owner of owners) {
       const resource = this.#findResource(owner);
+      if (!resource && (await this.#isAggregated(owner))) {
+        classified.solid.push(owner);
+        continue;
+      }
       if (!resource && this.#wasDeleted(namespace, owner)) {
         classified.dangling.push(owner);
         continue;
@@ -79,6 +84,15 @@ export class OwnerLookup {
     return true;
   }
 
+  /** Whether the APIService of its group version names a Service. */
+  async #isAggregated({ apiVersion }: OwnerReference): Promise<boolean> {
+    const parsed = parseApiVersion(apiVersion);
+    const store = findServedStore(this.#context.stores, "apiregistration.k8s.io", "apiservices");
+    const apiService =
+      parsed && store && (await findAsStored(store, "", `${parsed.version}.${parsed.group}`));
+    return Boolean(apiService?.valueAt("spec.service.name"));
+  }
+
   /** For an owner that can't be looked up, since its CRD has gone too. */
   #wasDeleted(namespace: string, { uid, apiVersion, kind }: OwnerReference): boolean {
     const deleted = this.#graph.findDeleted(uid);
@@ -101,6 +115,8 @@ export class OwnerLookup {
     };
     const metadata = (await find(true)) ?? (await find(false));
     if (!metadata) {
+      // Safety: an aggregated API server hides a CRD or a built-in resource of its group version.
+      if (await this.#isAggregated(owner)) return "solid";
       this.#absent.set(identity, true);
       return "dangling";
     }
