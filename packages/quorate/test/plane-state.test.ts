@@ -390,3 +390,25 @@ test.serial("Jobs fail by restarts and by policy, are suspended and resumed, and
   await client.patch(held, { spec: { suspend: false } });
   await until(async () => (await client.find(held)) === undefined);
 });
+
+test.serial("a reset leaves the Lease of a kube-controller-manager for as long as it runs", async (t) => {
+  await using plane = await startControlPlane({
+    users: { "kube-controller-manager": { clusterRole: "view" } },
+  });
+  const leases = ["kube-controller-manager", "kube-scheduler"].map((name) => ({
+    ...{ apiVersion: "coordination.k8s.io/v1", kind: "Lease" },
+    metadata: { name, namespace: "kube-system" },
+  }));
+  for (const lease of leases) await plane.client.create(lease);
+  const watch = plane.users["kube-controller-manager"]!.client.watch("v1", "Namespace")[
+    Symbol.asyncIterator
+  ]();
+  await watch.next();
+  const afterReset = async () => {
+    await plane.reset();
+    return (await Promise.all(leases.map((one) => plane.client.find(one)))).map((one) => one !== undefined);
+  };
+  t.deepEqual(await afterReset(), [true, false]);
+  await watch.return?.(undefined);
+  await plane.until(async () => !(await afterReset())[0]);
+});

@@ -25,9 +25,10 @@ export class Baseline {
     );
   }
 
-  /** Restores the state; true if anything had to be written. */
-  async restore(): Promise<boolean> {
-    const ops = [...this.#former].map(([name, value]): RequestOp => {
+  /** Restores the state, but for the keys `spared` this time; true if anything had to be written. */
+  async restore(spared: readonly string[] = []): Promise<boolean> {
+    const changed = [...this.#former].filter(([name]) => !spared.includes(name));
+    const ops = changed.map(([name, value]): RequestOp => {
       const key = bytesOf(name);
       return value ? { op: "put", request: { key, value } } : { op: "delete-range", request: { key } };
     });

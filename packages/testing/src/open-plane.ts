@@ -22,6 +22,7 @@ import type { ControlPlane, ControlPlaneOptions, FaultOptions, PlaneUser } from 
 import { type ClientOptions, PlaneClient } from "./plane-client.ts";
 import { planeEndpoints } from "./plane-endpoints.ts";
 import { issueClient, issueServer, type PlaneKeys } from "./plane-keys.ts";
+import { COMPONENTS, RunningComponents } from "./running-components.ts";
 import { untilSettled, workLeft } from "./until-settled.ts";
 import { untilTrue } from "./until-true.ts";
 
@@ -81,12 +82,14 @@ async function wire(
     checkResource,
   });
   const idle = new IdleHint(clock);
+  const components = new RunningComponents();
   /** Set once the control plane is ready. */
   let baseline: Baseline | undefined;
   const api: RunningApi = await serveApi({
     ...settingsOf(dependencies),
     faults: (target) => {
       if (!isHeartbeat(target.info)) idle.used();
+      components.note(target);
       return baseline && faults.source(target);
     },
     endpoints: planeEndpoints(() => baseline && plane),
@@ -101,8 +104,10 @@ async function wire(
   const lateEvents = options.nodes ? new LateEvents(kv) : undefined;
   const reset = async (): Promise<void> => {
     faults.book.clear();
+    // Safety: without their Leases, the built-in controllers and scheduler would run beside them.
+    const restore = () => baseline?.restore(components.leaseKeys());
     // A reconcile in flight may write once more.
-    for (let round = 0; round < RESET_ROUNDS_MAX && (await baseline?.restore()); round++) {
+    for (let round = 0; round < RESET_ROUNDS_MAX && (await restore()); round++) {
       await plane.settled();
     }
   };
@@ -148,7 +153,7 @@ async function wire(
 /** Their holders are clients of the origin. The controllers of a fork would pause until they expire. */
 async function deleteElectionLeases({ stores }: RunningApi, client: PlaneClient): Promise<void> {
   const objects = new ObjectLookup(stores);
-  for (const name of ["kube-controller-manager", "kube-scheduler"]) {
+  for (const name of COMPONENTS) {
     if (!(await objects.findCached("coordination.k8s.io", "leases", "kube-system", name))) continue;
     await client.request("DELETE", `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`);
   }

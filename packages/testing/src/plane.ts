@@ -112,7 +112,10 @@ export interface ControlPlane {
    * Each is stopped separately; fault injection rules are not copied.
    */
   fork(options?: FaultOptions): Promise<ControlPlane>;
-  /** Restores all objects to their state when it became ready. Watchers see the changes. */
+  /**
+   * Restores all objects to their state when it became ready. Watchers see the changes. A running
+   * kube-controller-manager or kube-scheduler keeps its Lease.
+   */
   reset(): Promise<void>;
   /** Ends requests and controllers; all data is gone. */
   stop(): Promise<void>;
