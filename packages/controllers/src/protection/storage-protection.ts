@@ -1,9 +1,10 @@
 /** Storage object in use protection for PVCs, PVs and VolumeAttributesClasses. */
 import { type ObjectMeta, stringIn } from "@quorate/object";
 import { perRevision, type StoredObject, timeSliced } from "@quorate/registry";
-import type { Volume } from "@quorate/schema/api/core/v1";
-import type { ControllerContext } from "../controller.ts";
+import type { Controller, ControllerContext } from "../controller.ts";
 import { InUseProtection } from "./in-use-protection.ts";
+import { claimsNamedBy, isClaimOf } from "./pod-claims.ts";
+import { UnusedCondition } from "./unused-condition.ts";
 
 /** The objects of a core resource, by each name that they use. */
 async function indexUsers(
@@ -24,20 +25,8 @@ async function indexUsers(
   return users;
 }
 
-interface NamedClaim {
-  readonly name: string;
-  readonly isEphemeral: boolean;
-}
-
-/** The claims that a pod's volumes name. Unscheduled pods do not count as users. */
-const claimsOf = perRevision((pod): readonly NamedClaim[] => {
-  if (!pod.valueAt("spec.nodeName")) return [];
-  return ((pod.valueAt("spec.volumes") ?? []) as Volume[]).flatMap((volume) => {
-    const isEphemeral = volume.ephemeral !== undefined;
-    const name = isEphemeral ? `${pod.name}-${volume.name}` : volume.persistentVolumeClaim?.claimName;
-    return name === undefined ? [] : { name, isEphemeral };
-  });
-});
+/** Unscheduled pods do not hold up a claim's deletion. */
+const claimsOf = perRevision((pod) => (pod.valueAt("spec.nodeName") ? claimsNamedBy(pod) : []));
 
 function usesClaim(pod: StoredObject, claim: ObjectMeta): boolean {
   return claimsOf(pod).some(({ name, isEphemeral }) => {
@@ -45,13 +34,25 @@ function usesClaim(pod: StoredObject, claim: ObjectMeta): boolean {
     if (!isEphemeral) return true;
     // Safety: a pod that has shut down and is deleted in the foreground waits for its claim.
     if (pod.metadataValue("deletionGracePeriodSeconds") === 0) return false;
-    const owner = claim.ownerReferences?.find(({ controller }) => controller === true);
-    return owner?.uid === pod.metadataValue("uid");
+    return isClaimOf(pod, claim.ownerReferences);
   });
 }
 
 /** persistentvolumeclaim-protection-controller */
-export function claimProtection(context: ControllerContext): InUseProtection {
+export function claimProtection(context: ControllerContext): Controller {
+  const finalizer = claimFinalizer(context);
+  if (!context.schema.gates.isEnabled("PersistentVolumeClaimUnusedSinceTime")) return finalizer;
+  const parts = [finalizer, new UnusedCondition(context, finalizer.name)];
+  return {
+    name: finalizer.name,
+    start: () => {
+      for (const part of parts) part.start();
+    },
+    stop: async () => void (await Promise.all(parts.map((part) => part.stop()))),
+  };
+}
+
+function claimFinalizer(context: ControllerContext): InUseProtection {
   return new InUseProtection(context, {
     controllerName: "persistentvolumeclaim-protection-controller",
     group: "",

@@ -26,6 +26,9 @@ const STAGES = new Map([
   ["AllBeta", "Beta"],
 ]);
 
+/** Gates of kube-controller-manager that the built-in controllers honour. */
+const CONTROLLER_GATES: readonly FeatureGateName[] = ["PersistentVolumeClaimUnusedSinceTime"];
+
 /** Parses `Name=true` strings; the last value of a name wins. Throws BAD_FLAGS for a malformed one. */
 export function readFeatureGates(
   given: readonly string[],
@@ -88,7 +91,7 @@ function applyLimits(
   warn: Warn,
 ): void {
   const limits: Partial<Record<FeatureGateName, GateLimit>> = GATE_LIMITS;
-  const consulted = new Set<string>(API_SERVER_GATES);
+  const consulted = new Set<string>([...API_SERVER_GATES, ...CONTROLLER_GATES]);
   for (const [name, isOn] of Object.entries(overrides) as [FeatureGateName, boolean][]) {
     const limit = limits[name];
     const isChanged = isOn !== defaults.isEnabled(name);
