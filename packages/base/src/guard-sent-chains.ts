@@ -17,19 +17,22 @@ interface TlsServer {
 const isPresent = (): boolean => true;
 
 /**
- * Answers that question in the call's place. `getPeerX509Certificate` can't be used on the server's sockets
- * afterwards; `getPeerCertificate` can.
+ * Answers that question in the call's place, for a socket whose handshake has just ended, with what its
+ * `getPeerCertificate` gave. `getPeerX509Certificate` can't be used on the socket afterwards.
  */
+export function guardSentChain(socket: object, certificate: { readonly raw?: unknown } | null): void {
+  const { _handle: handle } = socket as SocketInside;
+  // Safety: a resumed session without a certificate is still left to Node, which does not authorize it.
+  if (handle && certificate?.raw) handle.getPeerX509Certificate = isPresent;
+}
+
+/** For all connections of `server`. */
 export function guardSentChains(server: TlsServer): void {
   const seen = new WeakSet<SocketInside>();
   // No other event exposes a connection this early. Its key log line is a secret and is never read.
   server.on("keylog", (_line, socket) => {
     if (seen.has(socket)) return;
     seen.add(socket);
-    socket.prependOnceListener("secure", () => {
-      // Safety: a resumed session without a certificate is still left to Node, which does not authorize it.
-      if (socket._handle && socket.getPeerCertificate()?.raw)
-        socket._handle.getPeerX509Certificate = isPresent;
-    });
+    socket.prependOnceListener("secure", () => guardSentChain(socket, socket.getPeerCertificate()));
   });
 }

@@ -6,7 +6,7 @@ export { CodedError, hasCode, messageOf } from "./coded-error.ts";
 export { CRC32C_START, crc32c, crc32cOf } from "./crc32c.ts";
 export { escapeControlCharacters } from "./escape-control-characters.ts";
 export { ETCD_DEFAULTS } from "./etcd-defaults.ts";
-export { guardSentChains } from "./guard-sent-chains.ts";
+export { guardSentChain, guardSentChains } from "./guard-sent-chains.ts";
 export { guardStream } from "./guard-stream.ts";
 export { chunkOf, lowerBound } from "./key-search.ts";
 export { readKeyValueFields, writeKeyValueFields } from "./key-value-wire.ts";

@@ -5,6 +5,7 @@
 import type { Server } from "node:https";
 import { TLSSocket } from "node:tls";
 import type { PeerChain } from "@quorate/auth";
+import { guardSentChain } from "@quorate/base";
 
 /** For all connections of `server`: `getPeerCertificate` has the whole chain. */
 export function keepChains(server: Server): void {
@@ -18,6 +19,7 @@ export function keepChains(server: Server): void {
     socket.prependOnceListener("secure", () => {
       const shown = socket.getPeerCertificate(true) as PeerChain | null;
       if (shown === null) return;
+      guardSentChain(socket, shown);
       shown.handshakeAtMs = handshakeAtMs;
       const issuer = shown.issuerCertificate;
       // A certificate signed directly by a CA is still available later, to the first caller.

@@ -10,7 +10,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContext, type TLSSocket } from "node:tls";
-import { guardSentChains, trustIntermediates } from "@quorate/base";
+import { trustIntermediates } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import {
   boundTlsWrites,
@@ -115,7 +115,6 @@ export class SecureListener {
       queued: () => burst.accepted(),
     });
     keepChains(server);
-    guardSentChains(server);
     trustIntermediates(server);
     server.on("checkContinue", (request, response) => serveHttp1(request, response, true));
     server.on("connection", (socket: Socket) => {
