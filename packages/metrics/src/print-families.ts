@@ -3,30 +3,68 @@
  * 100,000: other work runs between them.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Family, Sample } from "./family.ts";
+import type { Family, Labels, Sample } from "./family.ts";
 
 /** Bound: samples that a scrape handles in one turn of the event loop. */
 export const TURN_SAMPLES = 4_096;
 
+/** A family whose samples may be made while they are printed. */
+export interface PrintedFamily extends Omit<Family, "values"> {
+  readonly values: Iterable<Sample>;
+}
+
 /** The text of each family, with a newline at its end. */
-export async function printFamilies(families: Iterable<Family> | AsyncIterable<Family>): Promise<string[]> {
+export async function printFamilies(
+  families: Iterable<PrintedFamily> | AsyncIterable<PrintedFamily>,
+): Promise<string[]> {
   const texts: string[] = [];
+  const labelTexts = new LabelTexts();
   let count = 0;
   for await (const { name, help, type, values } of families) {
-    const lines = [`# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}\n# TYPE ${name} ${type}\n`];
+    let text = `# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}\n# TYPE ${name} ${type}\n`;
+    const lines: string[] = [];
     for (const sample of values) {
-      lines.push(lineOf(name, sample));
-      if (++count % TURN_SAMPLES === 0) await nextTurn();
+      lines.push(lineOf(name, sample, labelTexts));
+      if (++count % TURN_SAMPLES !== 0) continue;
+      // Until it is joined a line is a tree of strings, which every garbage collection would have to copy.
+      text += lines.splice(0).join("");
+      await nextTurn();
     }
-    texts.push(lines.join(""));
+    texts.push(text + lines.join(""));
   }
   return texts;
 }
 
-function lineOf(name: string, { metricName = name, labels = {}, value }: Sample): string {
-  const pairs = Object.keys(labels).map((key) => `${key}="${`${labels[key]}`.replace(/["\\\n]/g, escaped)}"`);
+function lineOf(name: string, { metricName = name, labels = {}, value }: Sample, texts: LabelTexts): string {
+  const pairs = texts.of(labels);
   const number = value === Number.POSITIVE_INFINITY ? "+Inf" : `${value}`.replace("Infinity", "Inf");
-  return `${metricName}${pairs.length === 0 ? "" : `{${pairs.join(",")}}`} ${number}\n`;
+  return `${metricName}${pairs && `{${pairs}}`} ${number}\n`;
+}
+
+/** Consecutive samples mostly differ in their last label, so the text before it is reused. */
+class LabelTexts {
+  /** The labels of the last sample, each with the text that ends with it. */
+  readonly #last: { readonly key: string; readonly value: Labels[string]; readonly text: string }[] = [];
+  /** Entries from here on are those of earlier samples. */
+  #count = 0;
+
+  of(labels: Labels): string {
+    const last = this.#last;
+    let text = "";
+    let at = 0;
+    let isSame = true;
+    for (const key in labels) {
+      const value = labels[key]!;
+      isSame &&= at < this.#count && last[at]!.key === key && last[at]!.value === value;
+      if (!isSame) {
+        const pair = `${key}="${`${value}`.replace(/["\\\n]/g, escaped)}"`;
+        last[at] = { key, value, text: at === 0 ? pair : [text, pair].join(",") };
+      }
+      text = last[at++]!.text;
+    }
+    this.#count = at;
+    return text;
+  }
 }
 
 function escaped(character: string): string {

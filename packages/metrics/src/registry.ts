@@ -6,7 +6,7 @@ import { collectDefaultMetrics, type Metric, Registry } from "prom-client";
 import { Distribution } from "./distribution.ts";
 import { type Family, histogramSamples, type Sample } from "./family.ts";
 import type { Meter, MeteredFamily, MeterLabels, Tally } from "./meter.ts";
-import { printFamilies } from "./print-families.ts";
+import { type PrintedFamily, printFamilies } from "./print-families.ts";
 
 type Header = Omit<Family, "values">;
 
@@ -15,6 +15,8 @@ let shared: MetricsRegistry | undefined;
 /** Families are printed in the order of their registration. */
 export class MetricsRegistry extends Registry implements Meter {
   readonly #families = new Map<string, MeteredFamily<unknown>>();
+  /** The same families for `metrics`, read series by series: with many CRDs one has 100,000 samples. */
+  readonly #printed = new Map<string, () => PrintedFamily>();
   readonly #resets: (() => void)[] = [];
 
   counter(name: string, help: string, aggregator?: "sum" | "max"): MeteredFamily<Tally> {
@@ -39,15 +41,15 @@ export class MetricsRegistry extends Registry implements Meter {
     this.registerMetric({ name, get } as unknown as Metric);
   }
 
-  /** Prometheus text. Other work may run between the reading of two families. */
+  /** Prometheus text. Other work may run between the reading of two series. */
   override async metrics(): Promise<string> {
     return (await printFamilies(this.#read())).join("\n");
   }
 
-  async *#read(): AsyncGenerator<Family> {
+  async *#read(): AsyncGenerator<PrintedFamily> {
     // prom-client declares `type` as an enum, but it is the same string.
     for (const { name } of this.getMetricsAsArray()) {
-      yield (await this.getSingleMetric(name)!.get()) as unknown as Family;
+      yield this.#printed.get(name)?.() ?? ((await this.getSingleMetric(name)!.get()) as unknown as Family);
     }
   }
 
@@ -97,11 +99,13 @@ export class MetricsRegistry extends Registry implements Meter {
         }
       });
     }
-    this.collect(header, () =>
-      [...children.values()].flatMap(([labels, child]) =>
-        wasReset.has(child) && isZero(child) ? [] : samples(labels, child),
-      ),
-    );
+    function* read(): Generator<Sample> {
+      for (const [labels, child] of children.values()) {
+        if (!wasReset.has(child) || !isZero(child)) yield* samples(labels, child);
+      }
+    }
+    this.collect(header, () => [...read()]);
+    this.#printed.set(header.name, () => ({ ...header, values: read() }));
     this.#families.set(header.name, family);
     return family;
   }

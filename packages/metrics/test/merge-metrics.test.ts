@@ -103,3 +103,30 @@ test("other work runs while many series are printed or merged", async (t) => {
     t.is((await text).match(/^calls\{/gm)!.length, 10_000);
   }
 });
+
+test("each line has its own labels, whatever those of the lines before it", async (t) => {
+  const registry = new MetricsRegistry();
+  const calls = registry.counter("calls", "help");
+  const all: Record<string, string>[] = [{ a: "1", b: "2" }, { a: '"' }, { a: '"', b: "2" }, {}, { b: "2" }];
+  for (const labels of all) calls.child(labels);
+  t.deepEqual((await registry.metrics()).split("\n").slice(2, -1), [
+    'calls{a="1",b="2"} 0',
+    'calls{a="\\""} 0',
+    'calls{a="\\"",b="2"} 0',
+    "calls 0",
+    'calls{b="2"} 0',
+  ]);
+});
+
+test("a large family is read in several turns, and printed whole", async (t) => {
+  const registry = new MetricsRegistry();
+  const calls = registry.counter("calls", "help");
+  const children = Array.from({ length: 10_000 }, (_, i) => calls.child({ i: `${i}` }));
+  const text = registry.metrics();
+  await nextTurn();
+  children.at(-1)!.value = 1;
+  t.deepEqual(
+    (await text).split("\n").slice(2, -1),
+    children.map(({ value }, i) => `calls{i="${i}"} ${value}`),
+  );
+});
