@@ -31,8 +31,13 @@ export function crdModelName({ group, version, kind }: GroupVersionKind): TypeNa
   return `${group.split(".").reverse().join(".")}.${version}.${kind}`;
 }
 
-/** All models of custom resources by name. */
+/** By the served groups, which a change of a CRD replaces. */
+const modelsByGroups = new WeakMap<object, ReadonlyMap<TypeName, CrdModel>>();
+
+/** All models of custom resources by name; shared by the documents of all groups. */
 export function crdModels(schema: SchemaRegistry): ReadonlyMap<TypeName, CrdModel> {
+  const known = modelsByGroups.get(schema.groups());
+  if (known !== undefined) return known;
   const models = new Map<TypeName, CrdModel>();
   for (const { group, version, kind: name, customKind } of schema.crdResources()) {
     if (!(customKind instanceof CustomKind)) continue;
@@ -40,6 +45,7 @@ export function crdModels(schema: SchemaRegistry): ReadonlyMap<TypeName, CrdMode
     models.set(crdModelName({ group, version, kind: name }), { kind: customKind, isList: false });
     models.set(crdModelName({ group, version, kind: listKind }), { kind: customKind, isList: true });
   }
+  modelsByGroups.set(schema.groups(), models);
   return models;
 }
 

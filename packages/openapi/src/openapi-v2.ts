@@ -11,7 +11,7 @@ import { type AggregatedSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
 import type { Descriptions } from "./descriptions.ts";
 import { groupOperations, ROOT_DOCUMENTS, rootOperation } from "./discovery-operations.ts";
 import { kindNames } from "./kind-names.ts";
-import type { Operation } from "./operation.ts";
+import type { Operation, QueryParameter } from "./operation.ts";
 import { byPath, entries } from "./pieces.ts";
 import { PRETTY_TEXT, QueryTexts } from "./query-texts.ts";
 import { operationsOf } from "./resource-operations.ts";
@@ -121,6 +121,8 @@ class PathWriter {
   readonly #collector: SchemaCollector;
   readonly #texts: QueryTexts;
   readonly #references = new Map<string, JsonObject>();
+  /** By options type and name: their descriptions are too long to compare for each operation. */
+  readonly #queries = new Map<string, JsonObject>();
 
   constructor(collector: SchemaCollector, texts: QueryTexts) {
     this.#collector = collector;
@@ -174,17 +176,7 @@ class PathWriter {
       const parameter = { uniqueItems: true, type: "string", description, name, in: "path", required: true };
       out.push({ name, parameter: this.#once(parameter) });
     }
-    for (const query of operation.query) {
-      const { name, type } = query;
-      const parameter = {
-        uniqueItems: true,
-        type,
-        description: this.#texts.textOf(query),
-        name,
-        in: "query",
-      };
-      out.push({ name, parameter: this.#once(parameter) });
-    }
+    for (const query of operation.query) out.push({ name: query.name, parameter: this.#query(query) });
     if (operation.isPretty) {
       const pretty = {
         uniqueItems: true,
@@ -197,6 +189,17 @@ class PathWriter {
     }
     out.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
     return out.map(({ parameter }) => parameter);
+  }
+
+  #query(query: QueryParameter): JsonObject {
+    const { name, type, from } = query;
+    let parameter = this.#queries.get(`${from} ${name}`);
+    if (parameter === undefined) {
+      const description = this.#texts.textOf(query);
+      parameter = this.#once({ uniqueItems: true, type, description, name, in: "query" });
+      this.#queries.set(`${from} ${name}`, parameter);
+    }
+    return parameter;
   }
 
   #body(body: NonNullable<Operation["body"]>): JsonObject {

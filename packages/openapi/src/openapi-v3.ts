@@ -45,6 +45,9 @@ const RESPONSES: Readonly<Record<string, string>> = lookupTable({
   202: "Accepted",
 });
 
+/** `api` or `apis/<group>`, and perhaps a version. */
+const GROUP_PATH = /^(?:api|apis\/([^/]+))(?:\/([^/]+))?$/;
+
 /**
  * The paths under `/openapi/v3/`, sorted: `api`, `api/v1`, `apis`, `apis/apps`, `apis/apps/v1`, ...,
  * `version`.
@@ -111,11 +114,13 @@ export function openApiV3Document(
 
 function operationsAt(schema: SchemaRegistry, path: string): Operation[] | undefined {
   if (Object.hasOwn(ROOT_DOCUMENTS, path)) return [rootOperation(path)];
-  if (!openApiV3Paths(schema).includes(path)) return undefined;
-  const parts = path.split("/");
-  if (parts[0] === "api")
-    return parts.length === 1 ? groupOperations("") : operationsOf(schema, "", parts[1]!);
-  return parts.length === 2 ? groupOperations(parts[1]!) : operationsOf(schema, parts[1]!, parts[2]!);
+  const match = GROUP_PATH.exec(path);
+  if (match === null) return undefined;
+  const [, group = "", version] = match;
+  const versions = schema.findGroup(group)?.versions;
+  if (versions === undefined) return undefined;
+  if (version === undefined) return groupOperations(group);
+  return versions.some((one) => one.version === version) ? operationsOf(schema, group, version) : undefined;
 }
 
 class PathWriter {

@@ -3,8 +3,9 @@ import { builtinSchema } from "@quorate/kinds";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { compareVersions } from "@quorate/schema";
 import test from "ava";
+import { crdModels } from "../src/crd-models.ts";
 import { loadDescriptions } from "../src/descriptions.ts";
-import { openApiV3Document } from "../src/openapi-v3.ts";
+import { openApiV3Document, openApiV3Paths, openApiV3Text } from "../src/openapi-v3.ts";
 
 /** An established CRD of Widgets whose spec has this schema. */
 function widgets(spec: JsonObject): KubernetesObject {
@@ -85,4 +86,22 @@ test("OpenAPI v3 spells out the two types of x-kubernetes-int-or-string, once", 
     bare: { ...flag, anyOf },
     narrowed: { ...flag, anyOf: own, allOf: [{ anyOf }] },
   });
+});
+
+test("the models of all CRDs are collected once, and again after a change", (t) => {
+  const schema = builtinSchema();
+  t.is(crdModels(schema).size, 0);
+  const crd = widgets({ type: "object" });
+  schema.setCrdResources("widgets.example.com", new CompiledCrd(schema, crd, () => crd).resources);
+  t.deepEqual([...crdModels(schema).keys()], ["com.example.v1.Widget", "com.example.v1.WidgetList"]);
+  t.is(crdModels(schema), crdModels(schema));
+  schema.setCrdResources("widgets.example.com", []);
+  t.is(crdModels(schema).size, 0);
+});
+
+test("only the listed paths have a document", async (t) => {
+  const [schema, descriptions] = [builtinSchema(), await loadDescriptions()];
+  for (const path of openApiV3Paths(schema)) t.truthy(openApiV3Text(schema, descriptions, path), path);
+  for (const path of ["", "api/", "api/v2", "apis/", "apis//v1", "apis/x", "apis/apps/v0", "apis/apps/v1/x"])
+    t.is(openApiV3Text(schema, descriptions, path), undefined, path);
 });
