@@ -1,6 +1,7 @@
 /** Writes whose result differs between a custom resource and a built-in kind. */
 import test, { type ExecutionContext } from "ava";
 import { ApiClient, type Json } from "./support/api-client.ts";
+import { TABLE } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
 
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -39,6 +40,14 @@ test("an empty list of managed fields keeps them, an empty entry forgets them", 
   t.deepEqual(owners(await admin.patch(path, "merge", { metadata: { managedFields: [] } })), ["ann", "bob"]);
   const reset = await admin.patch(path, "merge", { metadata: { managedFields: [{}] } });
   t.deepEqual([reset.status, owners(reset)], [200, undefined]);
+});
+
+test("the row of a CRD in a list is that of the CRD alone", async (t) => {
+  const { admin } = await start(t, { a: { type: "string", description: "long ".repeat(10_000) } });
+  const cells = async (path: string) => (await admin.get(path, TABLE)).json.rows[0].cells;
+  const alone = await cells(`${DEFINITIONS}/dials.example.com`);
+  t.deepEqual([alone[2], alone.at(-1)], ["v1(storage)", true]);
+  t.deepEqual([await cells(DEFINITIONS), await cells(DEFINITIONS)], [alone, alone]);
 });
 
 test("a spec that a scale creates is served with its defaults", async (t) => {

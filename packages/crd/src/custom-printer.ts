@@ -10,7 +10,7 @@ import {
   type JsonValue,
   type KubernetesObject,
 } from "@quorate/object";
-import type { Printer } from "@quorate/schema";
+import type { FieldMask, Printer } from "@quorate/schema";
 import texts from "@quorate/schema/metadata-texts.json" with { type: "json" };
 import { compileJsonPath, type JsonPath } from "./json-path.ts";
 
@@ -23,6 +23,10 @@ export interface ColumnProps {
   readonly description?: string;
   readonly priority?: number;
 }
+
+/** Bound: levels of a field mask, and fields of one level. Beyond them a value is decoded whole. */
+const MASK_DEPTH_MAX = 8;
+const MASK_FIELDS_MAX = 32;
 
 const NAME: ColumnDefinition = {
   name: "Name",
@@ -56,13 +60,27 @@ export function customPrinter(given: readonly ColumnProps[] | undefined): Printe
       priority: column.priority ?? 0,
     });
   }
+  const printedFields = maskOf([["metadata", "name"], ...paths.map(({ fields }) => fields)]);
   return {
     columns,
+    printedFields: printedFields === true ? undefined : printedFields,
     print: (object, nowMs) => [
       object.metadata.name ?? "",
       ...paths.map((path, i) => cellOf(path, columns[i + 1]!.type, object, nowMs)),
     ],
   };
+}
+
+/** The mask of the values at these paths; true if one of them is empty. */
+function maskOf(paths: readonly (readonly string[])[], depth = 0): FieldMask | true {
+  if (depth === MASK_DEPTH_MAX || paths.some((path) => path.length === depth)) return true;
+  const byName = new Map<string, (readonly string[])[]>();
+  for (const path of paths) {
+    if (!byName.has(path[depth]!)) byName.set(path[depth]!, []);
+    byName.get(path[depth]!)!.push(path);
+  }
+  if (byName.size > MASK_FIELDS_MAX) return true;
+  return Object.fromEntries(Array.from(byName, ([name, below]) => [name, maskOf(below, depth + 1)]));
 }
 
 function readPath(text: string): JsonPath | undefined {

@@ -16,9 +16,17 @@ import {
 } from "@quorate/object";
 
 /** The values that a path leads to, in order; none where there is nothing. */
-export type JsonPath = (value: JsonValue) => readonly JsonValue[];
+export interface JsonPath {
+  (value: JsonValue): readonly JsonValue[];
+  /** The field names that the path begins with. It reads nothing outside the value that they lead to. */
+  readonly fields: readonly string[];
+}
 
-type Step = (values: readonly JsonValue[]) => readonly JsonValue[];
+interface Step {
+  (values: readonly JsonValue[]): readonly JsonValue[];
+  /** Set if the step only takes this field. */
+  readonly field?: string;
+}
 
 /** Bound: values that one step of a path may give. */
 const VALUES_MAX = 10_000;
@@ -31,7 +39,12 @@ const COMPARISON = /^([^!<>=]+)([!<>=]+)(.+)$/;
 /** Reads a path without its braces. Throws CodedError `BadPath`. */
 export function compileJsonPath(text: string): JsonPath {
   const steps = new PathReader(text).steps();
-  return (value) => {
+  const fields: string[] = [];
+  for (const { field } of steps) {
+    if (field === undefined) break;
+    fields.push(field);
+  }
+  const follow = (value: JsonValue) => {
     let values: readonly JsonValue[] = [value];
     for (const step of steps) {
       values = step(values);
@@ -39,6 +52,7 @@ export function compileJsonPath(text: string): JsonPath {
     }
     return values;
   };
+  return Object.assign(follow, { fields });
 }
 
 class PathReader {
@@ -198,7 +212,7 @@ function isObject(value: JsonValue): value is JsonObject {
 }
 
 function fieldStep(name: string): Step {
-  return (values) => {
+  const step: Step = (values) => {
     const found: JsonValue[] = [];
     for (const value of values) {
       const field = isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
@@ -206,6 +220,7 @@ function fieldStep(name: string): Step {
     }
     return found;
   };
+  return Object.assign(step, { field: name });
 }
 
 function indexStep(index: number): Step {

@@ -160,6 +160,30 @@ test("a status write is judged by the schema of the status alone", (t) => {
   ]);
 });
 
+test("a printer names the fields that its columns read", (t) => {
+  const fieldsOf = (...paths: string[]) => {
+    const additionalPrinterColumns = paths.map((jsonPath, i) => ({
+      name: `C${i}`,
+      type: "string",
+      jsonPath,
+    }));
+    return kindOf(widgets(object({}), { additionalPrinterColumns })).printer.printedFields;
+  };
+  const metadata = { name: true };
+  t.deepEqual(fieldsOf(), { metadata: { ...metadata, creationTimestamp: true } });
+  t.deepEqual(fieldsOf(".spec.a.b", ".spec.a", ".spec['c'].d", '.status.list[?(@.type=="A")].status'), {
+    metadata,
+    spec: { a: true, c: { d: true } },
+    status: { list: true },
+  });
+  t.deepEqual(fieldsOf(".spec.*.a", ".status..a", ".metadata.labels.a\\.b"), {
+    metadata: { ...metadata, labels: { "a.b": true } },
+    spec: true,
+    status: true,
+  });
+  t.is(fieldsOf("..a"), undefined);
+});
+
 test("columns are read by their paths, the scale where the CRD says", (t) => {
   const additionalPrinterColumns = [
     { name: "Ready", type: "string", jsonPath: '.status.conditions[?(@.type=="Ready")].status' },

@@ -4,6 +4,7 @@ import { CompiledCrd } from "@quorate/crd";
 import { builtinSchema } from "@quorate/kinds";
 import type { Kv } from "@quorate/mvcc";
 import { goJson, type KubernetesObject, parseFieldSelector, parseLabelSelector } from "@quorate/object";
+import type { FieldMask } from "@quorate/schema";
 import test from "ava";
 import fc from "fast-check";
 import { CachedObject } from "../src/cache/cached-object.ts";
@@ -65,6 +66,33 @@ test(`a value read from bytes is that of the decoded object (seed ${SEED})`, (t)
       t.is(cached.peekMetadataJson().toString(), goJson(before));
     }),
     { seed: SEED, numRuns: 300 },
+  );
+});
+
+function pruned(given: unknown, mask: FieldMask | true, isItem = false): unknown {
+  if (mask === true || typeof given !== "object" || given === null) return given;
+  if (Array.isArray(given)) return isItem ? given : given.map((item) => pruned(item, mask, true));
+  const kept = Object.entries(given).filter(([name]) => Object.hasOwn(mask, name));
+  return Object.fromEntries(kept.map(([name, inner]) => [name, pruned(inner, mask[name]!)]));
+}
+
+test(`JSON that is decoded with a mask has just the fields of the mask (seed ${SEED})`, (t) => {
+  const key = fc.constantFrom("a", "ab", "a<b", 'a"', "é", "constructor");
+  const { struct, mask } = fc.letrec<{ struct: unknown; mask: FieldMask }>((tie) => {
+    const inner = fc.oneof({ maxDepth: 3 }, value, tie("struct"), fc.array(tie("struct"), { maxLength: 2 }));
+    return {
+      struct: fc.dictionary(key, inner),
+      mask: fc.dictionary(key, fc.oneof({ maxDepth: 3 }, fc.constant(true as const), tie("mask"))),
+    };
+  });
+  fc.assert(
+    fc.property(struct, mask, mask, (given, ...masks) => {
+      const cached = new CachedObject("", "a", 1, Buffer.from(goJson(given)));
+      // The second time, a small result comes from the cache.
+      for (const one of [...masks, ...masks])
+        t.deepEqual(cached.decodeSparsely(one), pruned(cached.decode(), one));
+    }),
+    { seed: SEED, numRuns: 1_000 },
   );
 });
 

@@ -122,10 +122,14 @@ export class ResourceCodec {
     return source.subarray(0, endOfMetadata(Buffer.isBuffer(source) ? source : fieldHead));
   }
 
-  /** As `decode`, without the managed fields: up to half of an object, and in no built-in column. */
+  /**
+   * As `decode`, with the fields that the printer names, or else without the managed fields: they are up to
+   * half of an object, and in no built-in column.
+   */
   decodeForPrinting(stored: StoredObject): KubernetesObject {
-    if (!this.#isStorage || this.itemsNameKind) return this.decode(stored);
-    return stored.decodeSparsely(this.kind.printer.printedFields);
+    const { printedFields } = this.kind.printer;
+    if (!this.#isStorage || (this.itemsNameKind && !printedFields)) return this.decode(stored);
+    return stored.decodeSparsely(printedFields);
   }
 
   readonly #encodeJson = (stored: StoredObject): Buffer => Buffer.from(goJson(this.decode(stored)));

@@ -3,7 +3,7 @@
 import { validateCrd, validateCrdStatus } from "@quorate/crd";
 import type { ApiGroup } from "../api-group.ts";
 import { defaultCells } from "../generic/columns.ts";
-import { customResourceDefinitionCells } from "./columns.ts";
+import { CRD_PRINTED_FIELDS, customResourceDefinitionCells } from "./columns.ts";
 import { apiextensionsDefaults } from "./defaults.ts";
 import { crdStrategy } from "./strategy.ts";
 
@@ -18,6 +18,7 @@ export const apiextensionsGroup: ApiGroup = {
       validateStatus: validateCrdStatus,
       columns: "Name/name Scope Versions Created_At:date Group* Kind* ShortNames* Established:boolean*",
       cells: customResourceDefinitionCells,
+      printedFields: CRD_PRINTED_FIELDS,
       printedBefore: { change: "CRDColumns", columns: "Name/name Created_At:date", cells: defaultCells },
     },
   },

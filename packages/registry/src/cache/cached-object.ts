@@ -19,6 +19,7 @@ import type { FieldMask, Kind, KindVersions, StoredMessages } from "@quorate/sch
 import type { ByteSource, StoredObject } from "../stored-object.ts";
 import { Delta, type DeltaEncoder } from "./delta.ts";
 import { pathOf, valueEnd } from "./json-bytes.ts";
+import { maskedJson } from "./masked-json.ts";
 import { readLabels, readMessageLabels } from "./read-labels.ts";
 import {
   inStoredOrder,
@@ -238,6 +239,7 @@ export class CachedObject implements StoredObject {
     const messages = this.#ownMessages;
     if (messages)
       return mask ? messages.decodeMasked(this.#peeked, mask) : messages.decode(this.#bytes, true);
+    if (mask) return parseJson(maskedJson(this, mask)) as KubernetesObject;
     const json = this.#peeked;
     const at = MANAGED_FIELDS.offsetIn(json);
     if (at < 0) return this.decode();

@@ -68,13 +68,14 @@ export function pathOf(text: string): JsonPath {
   return path;
 }
 
-function isEscaped(json: Buffer, start: number, end: number): boolean {
+/** Whether the string between two offsets has an escape. */
+export function isEscaped(json: Buffer, start: number, end: number): boolean {
   for (let at = start; at < end; at++) if (json[at] === BACKSLASH) return true;
   return false;
 }
 
 /** The offset after the closing quote of the string that begins at `start`. */
-function stringEnd(json: Buffer, start: number): number {
+export function stringEnd(json: Buffer, start: number): number {
   let at = start + 1;
   for (const end = Math.min(json.length, start + SHORT_STRING); at < end; at++) {
     const byte = json[at];
