@@ -193,6 +193,15 @@ export class CustomKind implements Kind, KindVersions {
     return true;
   }
 
+  mayDefault(field: string): boolean {
+    let node: SchemaNode | undefined = this.node;
+    for (const name of field.split(".")) {
+      node = node?.child(name);
+      if (node?.defaultValue !== undefined) return true;
+    }
+    return false;
+  }
+
   readDefaults(): string {
     const names = new Set([this.version, this.crd.storageVersion]);
     const texts = Array.from(names, (name) => describeDefaults(schemaOf(this.crd.readVersion(name))));

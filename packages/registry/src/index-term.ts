@@ -32,17 +32,26 @@ export function indexTermOf(
 }
 
 function fieldReader(kind: Kind, field: string): Pick<IndexTerm, "id" | "read"> {
-  const apiVersion = kind.versions?.apiVersion;
-  const { fieldText } = kind;
-  if (apiVersion === undefined || field === "metadata.name") {
+  const { fieldText, versions } = kind;
+  if (versions === undefined || field === "metadata.name") {
     return { id: field, read: readable((object) => object.field(field, fieldText)) };
   }
-  // Defaulting may fill in what is absent, and conversion may change anything.
-  const read = (object: CachedObject): IndexValue =>
-    (object.field("apiVersion", fieldText) === apiVersion &&
-      fieldText((path) => object.valueAt(path), field)) ||
-    UNKNOWN;
-  return { id: `${apiVersion} ${field}`, read: readable(read) };
+  const { apiVersion, storedAs } = versions;
+  // A webhook may change anything. Without one, the other versions have a field at the same path, if at all.
+  const hasWebhook = versions.webhook !== undefined;
+  // Safety: only versions whose change of defaults ends the watch (`ObjectWatcher.checkCrd`).
+  const undefaulted = [...new Set(hasWebhook ? [apiVersion] : [apiVersion, storedAs])].filter(
+    (one) => versions.find(one)?.mayDefault(field) === false,
+  );
+  const read = (object: CachedObject): IndexValue => {
+    const stored = object.field("apiVersion", fieldText);
+    if (hasWebhook && stored !== apiVersion) return UNKNOWN;
+    return (
+      fieldText((path) => object.valueAt(path), field) || (undefaulted.includes(stored) ? ABSENT : UNKNOWN)
+    );
+  };
+  // An index outlives a change of the CRD, so its id names all that `read` assumes.
+  return { id: `${hasWebhook ? apiVersion : "*"} ${field} ${undefaulted}`, read: readable(read) };
 }
 
 /** Safety: the change feed calls it, and must not throw. A request's own selector meets the error again. */

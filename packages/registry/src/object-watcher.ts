@@ -4,7 +4,13 @@
  */
 import { hasCode } from "@quorate/base";
 import { expired, type KubernetesObject, resourceNotFound, StatusError } from "@quorate/object";
-import { apiVersionOf, type Kind, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
+import {
+  apiVersionOf,
+  type Kind,
+  type KindVersions,
+  type ResourceTable,
+  type SchemaRegistry,
+} from "@quorate/schema";
 import { TypedEvent } from "./cache/cache-event.ts";
 import type { HistoryPiece } from "./cache/history-piece.ts";
 import { type CursorStart, ObjectCursor } from "./cache/object-cursor.ts";
@@ -40,7 +46,7 @@ export class ObjectWatcher {
   #failure: unknown;
   /** The cursors that deliver custom resources in this version, and not as they are stored. */
   readonly #versioned = new Set<ObjectCursor>();
-  /** The newest table of this version that is known to have the same defaults. */
+  /** The newest table of this version that is known to show objects alike. */
   #compatible: ResourceTable;
 
   constructor(base: ResourceBase, resource: ResourceTable, schema: SchemaRegistry) {
@@ -92,19 +98,19 @@ export class ObjectWatcher {
   }
 
   /**
-   * Watches outlive a change of their CRD, unless their version is gone or its defaults differ: those change
-   * objects without an event, so the client has to relist.
+   * Watches outlive a change of their CRD, unless their version is gone, its defaults differ or it gains a
+   * conversion webhook: those change objects without an event, so the client has to relist.
    */
   checkCrd(): void {
     if (this.#versioned.size === 0) return;
     const { group, version, resource } = this.#resource;
     const now = this.#schema.findResource(group, version, resource);
     if (now === this.#compatible) return;
-    if (now && now.customKind?.versions?.readDefaults() === this.#kind.versions!.readDefaults()) {
-      this.#compatible = now;
+    const error = now ? changeOf(this.#kind.versions!, now.customKind?.versions) : resourceNotFound();
+    if (error === undefined) {
+      this.#compatible = now!;
       return;
     }
-    const error = now ? expired("the defaults of the CRD have changed") : resourceNotFound();
     for (const cursor of this.#versioned) cursor.fail(error);
     this.#versioned.clear();
   }
@@ -201,6 +207,13 @@ export class ObjectWatcher {
     else this.#bookmark = event;
     return event;
   };
+}
+
+/** The 410 for a watch whose objects may be shown differently now; undefined if they are not. */
+function changeOf(before: KindVersions, now: KindVersions | undefined): StatusError | undefined {
+  if (now?.readDefaults() !== before.readDefaults()) return expired("the defaults of the CRD have changed");
+  const gainsWebhook = before.webhook === undefined && now.webhook !== undefined;
+  return gainsWebhook ? expired("the CRD has a conversion webhook now") : undefined;
 }
 
 /** Compat: a bookmark is Go's zero value of its kind. Conversions and printers rely on its structs. */

@@ -114,6 +114,8 @@ export interface KindVersions {
    * anything changed. `fillsDefaults`: false for an object that has just been converted from another version.
    */
   refit(object: JsonObject, fillsDefaults: boolean): boolean;
+  /** Whether defaulting may fill in the field at a path such as `spec.nodeName`. */
+  mayDefault(field: string): boolean;
   /** The defaults of this version and the storage version, as text for comparing. */
   readDefaults(): string;
 }

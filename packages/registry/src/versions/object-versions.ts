@@ -29,6 +29,11 @@ function needsWebhook({ storedAs, apiVersion, webhook }: KindVersions): boolean 
   return storedAs !== apiVersion && webhook !== undefined;
 }
 
+/** Does not decode the object: every watcher asks while the one call for a change is pending. */
+function isReadByWebhook({ apiVersion, webhook }: KindVersions, object: CachedObject): boolean {
+  return webhook !== undefined && object.valueAt("apiVersion") !== apiVersion;
+}
+
 /** One version's view of the stored objects. */
 export class ObjectVersions {
   readonly #resource: ResourceTable;
@@ -47,10 +52,10 @@ export class ObjectVersions {
     const kind = this.#kind();
     const shown = object.shownBy(kind);
     if (shown !== undefined) return shown;
+    if (isReadByWebhook(kind, object)) return undefined;
     const json = object.decode() as unknown as JsonObject;
     const from = String(json.apiVersion);
     const isOther = from !== kind.apiVersion;
-    if (isOther && kind.webhook !== undefined) return undefined;
     const isFitted = (isOther ? kind.find(from) : kind)?.refit(json, true) ?? false;
     if (isOther) {
       json.apiVersion = kind.apiVersion;
@@ -78,10 +83,7 @@ export class ObjectVersions {
   /** As `one`, but a conversion webhook is called even if its result for this revision is cached. */
   async anew(object: CachedObject): Promise<CachedObject> {
     const kind = this.#kind();
-    const isConverted =
-      kind.webhook !== undefined &&
-      object.shownBy(kind) !== object &&
-      object.decode().apiVersion !== kind.apiVersion;
+    const isConverted = object.shownBy(kind) !== object && isReadByWebhook(kind, object);
     return isConverted ? (await this.#probe([object]))[0]! : this.one(object);
   }
 
