@@ -20,7 +20,7 @@ import { statusOfKvError } from "./kv-status.ts";
 import { readPage } from "./read-page.ts";
 import type { ResourceBase } from "./resource-base.ts";
 import type { ObjectWatch, WatchEvent, WatchOptions } from "./resource-store.ts";
-import { type Selection, selectionOf } from "./selection.ts";
+import { type Selection, selectionOf, withoutUnshown } from "./selection.ts";
 
 /** The annotation of the bookmark that follows the initial events (sendInitialEvents, WatchList). */
 export const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
@@ -132,9 +132,10 @@ export class ObjectWatcher {
       else if (requested !== "0") await base.freshness.notOlderThan(Number(requested));
       await base.prepareIndex(selection);
       const view = { ...base.liveView(selection), limit: 0 };
+      const initial = options.asStored ? selection : withoutUnshown(selection, this.#kind);
       return {
         revision: view.revision,
-        initial: (await readPage(view, { ...selection, reportsUnreadable: options.reportsUnreadable })).items,
+        initial: (await readPage(view, { ...initial, reportsUnreadable: options.reportsUnreadable })).items,
       };
     }
     if (!fromNow) return { revision: Number(requested) };

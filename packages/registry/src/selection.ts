@@ -78,6 +78,22 @@ export function shownPredicate(kind: Kind, fields = FieldSelector.everything): S
   return isStored ? undefined : predicate(kind, undefined, fields);
 }
 
+/**
+ * The selection without the objects whose cached conversion fails `selectsShown`. No index knows what a
+ * webhook returns, so a watch would else pass over an initial event for every object.
+ */
+export function withoutUnshown(selection: Selection, { versions }: Kind): Selection {
+  const { selects, selectsShown } = selection;
+  if (selectsShown === undefined || versions === undefined) return selection;
+  return {
+    ...selection,
+    selects: (object) => {
+      const shown = object.shownBy(versions);
+      return (shown === undefined || selectsShown(shown)) && (selects === undefined || selects(object));
+    },
+  };
+}
+
 function keysOf(
   resource: ResourceTable,
   namespace: string,

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { CompiledCrd } from "@quorate/crd";
 import { builtinSchema } from "@quorate/kinds";
-import { type JsonObject, parseFieldSelector } from "@quorate/object";
+import { type FieldSelector, type JsonObject, parseFieldSelector } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { CachedObject } from "../src/cache/cached-object.ts";
 import { encodeStored } from "../src/cache/stored-bytes.ts";
@@ -93,6 +93,21 @@ test("an indexed list follows the defaults and the conversion that the CRD has n
   t.deepEqual(await names([version("v0", ofField), version("v1")]), ["older", "red"]);
   t.deepEqual(await names([version("v0"), version("v1", { type: "object" })]), []);
   t.is((await names([version("v0"), version("v1")], WEBHOOK)).length, 304);
+});
+
+test("a watch begins with no event for objects that are known not to match", async (t) => {
+  const { define, put } = await open(t);
+  const widgets = define([version("v1")], WEBHOOK);
+  await Promise.all([put("a"), put("b")]);
+  await widgets.list({ namespace: "" });
+  const start = async (fieldSelector: FieldSelector) =>
+    new WatchReader(await widgets.watch({ namespace: "", fieldSelector, allowBookmarks: true }));
+  const other = await start(parseFieldSelector("spec.color=blue"));
+  t.is(other.watch.next(other.events, 1), 1);
+  t.deepEqual(other.texts, ["BOOKMARK @3"]);
+  await put("c");
+  const red = await start(RED.fieldSelector);
+  t.deepEqual(await red.until(4), ["ADDED a@2", "ADDED b@3", "ADDED c@4", "BOOKMARK @4"]);
 });
 
 test("a watch ends with a 410 when its CRD gains a conversion webhook", async (t) => {
