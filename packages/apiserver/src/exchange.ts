@@ -76,6 +76,8 @@ export class Exchange {
 
   /** API Priority and Fairness: the request's seats; absent if it is exempt. */
   ticket: FlowTicket | undefined;
+  /** The part of an APF seat that a write takes, where it shares one with others. */
+  seatPart: number | undefined;
   /** Metrics: the gauge that counts it while it is open, if it is long-running. */
   openGauge: Tally | undefined;
   /** Timing and tracing. */

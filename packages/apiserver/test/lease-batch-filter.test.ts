@@ -3,6 +3,7 @@ import { ManualClock } from "@quorate/base";
 import test from "ava";
 import { LeaseBatchFilter } from "../src/chain/lease-batch-filter.ts";
 import { Exchange } from "../src/exchange.ts";
+import { estimateWork } from "../src/flow/estimate-work.ts";
 import { parseRequestInfo } from "../src/request/request-info.ts";
 import { RequestQuery } from "../src/request/request-query.ts";
 
@@ -15,11 +16,12 @@ function cluster() {
   const sockets = Array.from({ length: 21 }, () => ({}));
   const filter = new LeaseBatchFilter(clock);
   const send = (node: number, path = leaseIn("kube-node-lease"), method = "PUT") => {
-    const exchange = new Exchange({ method, socket: sockets[node] } as never, clock);
+    const exchange = new Exchange({ method, socket: sockets[node], headers: {} } as never, clock);
     exchange.info = parseRequestInfo(method, path, RequestQuery.empty);
     const waiting = filter.apply(exchange);
     if (waiting) void waiting.then(() => served.push(node));
     else served.push(node);
+    return estimateWork({} as never, exchange, 10).initialSeats;
   };
   for (let node = 0; node < 20; node++) send(node);
   clock.advance(10_000);
@@ -53,6 +55,12 @@ test("the renewals of a small cluster do not wait", (t) => {
   clock.advance(25);
   send(1);
   t.deepEqual(served, [0, 1]);
+});
+
+test("frequent renewals share APF seats, also a connection's first; a retry and other writes do not", (t) => {
+  const { send } = cluster();
+  const seats = [send(0), send(1), send(20), send(1), send(2, leaseIn("kube-system"))];
+  t.deepEqual(seats, [1, 1 / 16, 1 / 16, 1, 1]);
 });
 
 test("retries, new connections, leader elections and reads pass a waiting batch", async (t) => {

@@ -3,7 +3,7 @@ import type { ClientUsage, RejectionReason, SchemaUsage } from "./usage.ts";
 
 /** What a request is expected to cost. */
 export interface WorkEstimate {
-  /** Seats while it runs. */
+  /** Seats while it runs; a part of one must be a power of two, so that sums stay exact. */
   readonly initialSeats: number;
   /** Final seats, held for `extraMs` after the response, for the work of notifying watchers. */
   readonly finalSeats: number;

@@ -80,6 +80,7 @@ export interface FlowState {
   readonly levels: readonly LevelState[];
 }
 
+/** Compat: seats are whole numbers for those who parse them, also where requests share one. */
 function levelState(control: FlowControl, level: Level): LevelState {
   const { queues, bounds, name } = level;
   const usages = [...control.usages].filter((usage) => usage.level === name);
@@ -93,8 +94,8 @@ function levelState(control: FlowControl, level: Level): LevelState {
     seats: {
       ...bounds,
       limit: queues.limits.limit,
-      inUse: queues.seatsInUse,
-      waiting: queues.seatsWaiting,
+      inUse: Math.ceil(queues.seatsInUse),
+      waiting: Math.ceil(queues.seatsWaiting),
     },
     bytesInUse: queues.bytesInUse,
     waiting: queues.waiting,
@@ -109,9 +110,9 @@ function levelState(control: FlowControl, level: Level): LevelState {
         index: queue.index,
         waiting: queue.waiting.length,
         running: queue.running,
-        seatsInUse: queue.seatsInUse,
-        initialSeatsWaiting: queue.initialSeatsWaiting,
-        seatsWaiting: queue.seatsWaiting,
+        seatsInUse: Math.ceil(queue.seatsInUse),
+        initialSeatsWaiting: Math.ceil(queue.initialSeatsWaiting),
+        seatsWaiting: Math.ceil(queue.seatsWaiting),
         workWaiting: queue.workWaiting,
         nextR: queue.nextR,
       })),
@@ -119,7 +120,7 @@ function levelState(control: FlowControl, level: Level): LevelState {
       name: client.name,
       waiting: client.waiting,
       running: client.running,
-      seatsInUse: client.seatsInUse,
+      seatsInUse: Math.ceil(client.seatsInUse),
       seatMs: client.work + client.workBefore,
       refused: client.refused + client.refusedBefore,
     })),
@@ -157,7 +158,7 @@ function requestState(request: SeatRequest, place: number): RequestState {
     place,
     arrivedAt,
     startedAt: place < 0 ? request.startedAt : undefined,
-    initialSeats,
+    initialSeats: Math.ceil(initialSeats),
     finalSeats,
     extraMs,
     subject: request.subject,

@@ -5,6 +5,9 @@
  *
  * Only periodic renewals wait, and only while others are frequent. So a small cluster, and a client that
  * renews many leases over one connection or in a loop, are served at once.
+ *
+ * Deviation: a full batch takes one APF seat. With a seat each, `node-high` admits fewer renewals than 5,000
+ * nodes send once a write takes 200 ms, as on an overloaded member or a slow disk, and nodes turn NotReady.
  */
 import type { Clock, Timer } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
@@ -39,14 +42,19 @@ export class LeaseBatchFilter implements Filter {
     this.#clock = clock;
   }
 
-  apply({ info, request, timing }: Exchange): Promise<void> | undefined {
+  apply(exchange: Exchange): Promise<void> | undefined {
+    const { info, request, timing } = exchange;
     if (!isNodeLeaseRenewal(info)) return undefined;
     const nowMs = this.#clock.now();
-    const isPeriodic = nowMs - (this.#renewedMs.get(request.socket) ?? nowMs) >= PERIOD_MS_MIN;
+    const renewedMs = this.#renewedMs.get(request.socket);
+    const isRepeated = renewedMs !== undefined && nowMs - renewedMs < PERIOD_MS_MIN;
     const isFrequent = nowMs - this.#lastMs < BATCH.ms;
     this.#renewedMs.set(request.socket, nowMs);
     this.#lastMs = nowMs;
-    if (!isPeriodic || !isFrequent) return undefined;
+    if (isRepeated || !isFrequent) return undefined;
+    exchange.seatPart = 1 / BATCH.sizeMax;
+    // A kubelet that has just reconnected is late already.
+    if (renewedMs === undefined) return undefined;
     timing.enter(STAGE.queue);
     const batch = this.#batch ?? this.#begin();
     if (++batch.size === BATCH.sizeMax) this.#release();

@@ -63,10 +63,11 @@ function sendsInitialEvents({ query }: Exchange): boolean {
 }
 
 function estimateChange(stores: ObjectStores, exchange: Exchange, widest: number): WorkEstimate {
-  const { info, resource, headers } = exchange;
+  const { info, resource, headers, seatPart } = exchange;
   const held = bodyMemory(Number(headers["content-length"] ?? 0) || 0);
   // Tokens have no watchers, though many may watch their service accounts.
   const isToken = info.resource === "serviceaccounts" && info.subresource === "token";
   const extent = isToken ? undefined : resource && stores.findExtent(resource);
-  return estimateWrite(extent?.watchesOf(info.namespace, info.name) ?? 0, held, widest);
+  const work = estimateWrite(extent?.watchesOf(info.namespace, info.name) ?? 0, held, widest);
+  return seatPart === undefined ? work : { ...work, initialSeats: seatPart };
 }
