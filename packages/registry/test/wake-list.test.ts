@@ -105,6 +105,21 @@ test("a turn wakes 512 cheap watchers, but only 16 that have much to send", asyn
   }
 });
 
+test("on a busy server a turn wakes for an eighth of the time that other work took, 4 ms at most", async (t) => {
+  const clock = new ManualClock();
+  const list = new WakeList(clock);
+  const all = Array.from({ length: 1_000 }, () => watcher(list, clock, 1 / 32));
+  list.wake(changeOf("ns/a"), at(1));
+  const perTurn: number[] = [];
+  for (const busyMs of [0, 16, 1_000, 0]) {
+    const before = all.flat().length;
+    clock.advance(busyMs);
+    await nextTurn();
+    perTurn.push(all.flat().length - before);
+  }
+  t.deepEqual(perTurn, [16, 64, 128, 16]);
+});
+
 test("who comes to wait while others are woken is woken in the next round", async (t) => {
   const clock = new ManualClock();
   const list = new WakeList(clock);

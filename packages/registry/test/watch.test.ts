@@ -152,6 +152,7 @@ test("a bookmark that is asked for between an event and its reader does not hide
   // As soon as the change is in, before the readers are woken.
   await written;
   watch.requestBookmark();
+  t.is(events.length, 0, "the reader keeps its turn among those that are woken");
   await seen;
   t.deepEqual(
     events.map((event) => event.type),

@@ -132,7 +132,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   requestBookmark(): void {
     if (!this.#options.allowBookmarks || this.#isOver) return;
     this.#bookmarkDue = true;
-    this.wakeNow();
+    // One that is about to be woken keeps its turn: bookmarks are requested of thousands at a time.
+    if (this.#leaveQueue()) this.#call();
   }
 
   wakeNow(): void {
@@ -324,10 +325,11 @@ export class ObjectCursor implements ObjectWatch, Waiter {
    * Before it leaves the queue, a cursor that was caught up skips the events that did not match.
    * Safety: a cursor that is no longer in the queue is about to be woken for an event that it has not seen.
    */
-  #leaveQueue(): void {
+  #leaveQueue(): boolean {
     const { cache, scope } = this.#options;
-    if (!cache.waiting.remove(this, scope)) return;
+    if (!cache.waiting.remove(this, scope)) return false;
     if (this.#ring === cache.ring) this.#sequence = Math.max(this.#sequence, cache.ring.end);
+    return true;
   }
 
   #call(): void {

@@ -16,6 +16,11 @@ const WOKEN_MAX = 512;
  */
 const WOKEN_MIN = 16;
 const WAKING_MS = 0.5;
+/**
+ * Bound: a busy server has few turns, so waking gets a part of the time since its last one. The part is
+ * small, since that time includes sending what was written then.
+ */
+const LONG_TURN = { part: 1 / 8, msMax: 4 } as const;
 /** Bound: fields and labels that are read of every change. Watchers by others wait in their namespace. */
 const TERMS_MAX = 32;
 
@@ -147,16 +152,18 @@ export class WakeList {
     this.#wakeSlice(woken, positions, { at: 0, startedMs: this.#pace.now() });
   };
 
-  #wakeSlice(woken: readonly Waiter[], positions: readonly EventPosition[], from: Slice): void {
+  #wakeSlice(woken: readonly Waiter[], positions: readonly EventPosition[], from: Slice, busyMs = 0): void {
     const end = Math.min(from.at + WOKEN_MAX, woken.length);
-    const untilMs = this.#pace.now() + WAKING_MS;
+    const untilMs =
+      this.#pace.now() + Math.max(WAKING_MS, Math.min(busyMs * LONG_TURN.part, LONG_TURN.msMax));
     let { at } = from;
     while (at < end) {
       woken[at]!.wake(positions[at]!);
       if (++at % WOKEN_MIN === 0 && this.#pace.now() >= untilMs) break;
     }
     if (at < woken.length) {
-      setImmediate(() => this.#wakeSlice(woken, positions, { at, startedMs: from.startedMs }));
+      const pausedMs = this.#pace.now();
+      setImmediate(() => this.#wakeSlice(woken, positions, { ...from, at }, this.#pace.now() - pausedMs));
       return;
     }
     this.#pace.ended(from.startedMs, woken.length);
