@@ -14,7 +14,7 @@ import {
 import type { ResourceTable } from "@quorate/schema";
 import { bulkLane } from "../response/bulk-lane.ts";
 import { copyToChunks } from "../response/chunk-writer.ts";
-import { joinFrames } from "./join-frames.ts";
+import { isCheapToJoin, joinFrames } from "./join-frames.ts";
 import type { TrackedWatch } from "./watch-tracker.ts";
 
 /** Bound: events that are taken from the cursor at a time. */
@@ -193,11 +193,9 @@ export class WatchWriter implements TrackedWatch {
   /** False where the client is to catch up first. */
   #send(events: readonly WatchEvent[], parts: readonly ByteSource[], bytes: number): boolean {
     const sink = this.#sink;
-    const bytesMax = sink.joinsWrites ? events.length * LARGE_EVENT_BYTES : JOINED_BYTES_MAX;
     let goesOn = true;
     if (!parts.every(Buffer.isBuffer)) goesOn = this.#sendCopied(parts);
-    else if (parts.length > 1 && bytes <= bytesMax && !sink.keepsWrites)
-      goesOn = sink.write(joinFrames(parts, bytes));
+    else if (this.#joins(parts, events.length, bytes)) goesOn = sink.write(joinFrames(parts, bytes));
     else for (const part of parts) goesOn = sink.write(part);
     this.#observer.sent(events.length, bytes);
     if (this.#initialEventsSent !== undefined && events.some(({ type }) => type === "BOOKMARK")) {
@@ -205,6 +203,13 @@ export class WatchWriter implements TrackedWatch {
       this.#initialEventsSent = undefined;
     }
     return goesOn;
+  }
+
+  #joins(parts: readonly Buffer[], events: number, bytes: number): boolean {
+    const sink = this.#sink;
+    if (parts.length === 1 || sink.keepsWrites) return false;
+    if (!sink.joinsWrites) return bytes <= JOINED_BYTES_MAX;
+    return bytes <= events * LARGE_EVENT_BYTES && isCheapToJoin(parts, bytes);
   }
 
   /** Deltas go through pooled blocks: a new buffer for each would keep V8 collecting the whole heap. */
