@@ -31,7 +31,8 @@ rows:
 
 envelope, storm, churn:
   --rate N            pod changes a second (default 100)
-  --service-rate N    Service changes a second, which every node watches (default: none)
+  --service-rate N    Service changes a second, spread over 2N Services that every node watches
+                      (default: none)
   --seconds N         steady load (envelope 120, storm 45), or one interval of churn (60)
   --list-seconds N    time between full lists (default 30; not in storm)
   --lists ROWS        the full lists, which take turns (default list-gzip,list; not in storm)

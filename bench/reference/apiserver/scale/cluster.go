@@ -187,7 +187,7 @@ func (c *cluster) repair() {
 // Starts all watches, and takes over the nodes, leases and pods that exist.
 func (c *cluster) connect() {
 	c.ensureOwners()
-	c.admin.create(in(agentNamespace)+"services", serviceBody(), http.StatusConflict)
+	c.admin.create(in(agentNamespace)+"services", serviceBody(serviceName), http.StatusConflict)
 	c.podEvents, c.serviceEvents = tally{}, tally{}
 	c.serviceWatchers = make([]*watcher, c.Nodes)
 	c.watchers = make([]*watcher, allPodsWatchers+c.Nodes)

@@ -174,8 +174,8 @@ func leaseBody(k *kubelet) []byte {
 	})
 }
 
-func serviceBody() []byte {
-	return encode("v1", "Service", &core.Service{ObjectMeta: meta.ObjectMeta{Name: serviceName}, Spec: core.ServiceSpec{
+func serviceBody(name string) []byte {
+	return encode("v1", "Service", &core.Service{ObjectMeta: meta.ObjectMeta{Name: name}, Spec: core.ServiceSpec{
 		Selector: map[string]string{"app": "agent"}, Ports: []core.ServicePort{{Port: 8080}},
 	}})
 }

@@ -109,11 +109,11 @@ func (c *cluster) getAsPod(pod int) {
 }
 
 // A change that every node gets, as its kube-proxy gets each change of an EndpointSlice.
-func (c *cluster) changeService() {
+func (c *cluster) changeService(name string) {
 	padding := strings.Repeat("x", c.ServiceBytes)
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"changed":"%d%s"}}}`, time.Now().UnixNano(), padding)
-	c.controller.patch(in(agentNamespace)+"services/"+serviceName, patch)
-	c.serviceEvents.add("MODIFIED", []byte(serviceName))
+	c.controller.patch(in(agentNamespace)+"services/"+name, patch)
+	c.serviceEvents.add("MODIFIED", []byte(name))
 }
 
 func (k *kubelet) readLease() {
@@ -208,7 +208,7 @@ func (c *cluster) operation(work string) (func(int), int) {
 		began := time.Now()
 		return func(i int) {
 			time.Sleep(time.Until(began.Add(time.Duration(i) * servicePeriod)))
-			c.changeService()
+			c.changeService(serviceName)
 		}, 1
 	}
 	do, known := map[string]func(int){

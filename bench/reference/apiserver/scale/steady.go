@@ -3,6 +3,8 @@
 package main
 
 import (
+	"fmt"
+	"net/http"
 	"sync"
 	"time"
 )
@@ -13,6 +15,8 @@ const (
 	probePause       = 20 * time.Millisecond
 	// Delete, create, bind and status patch.
 	changesPerReplacement = 4
+	// Between two changes of one Service: a controller has one write of an object in flight at a time.
+	serviceChangeSeconds = 2
 )
 
 // Latencies in milliseconds, retries included.
@@ -46,9 +50,26 @@ func (c *cluster) replacePod(t *timings) {
 	t.measure(&t.Gets, func() { c.kubeletOf(pod).get(c.podPath(pod)) })
 }
 
+// Creates so many Services, or takes over those that exist, and returns their names.
+func (c *cluster) ensureServices(count int) (names []string) {
+	for i := range count {
+		name := fmt.Sprint(serviceName, "-", i)
+		status, _ := c.admin.do(request{
+			method: "POST", path: in(agentNamespace) + "services", contentType: protobuf, body: serviceBody(name),
+			tolerated: []int{http.StatusConflict},
+		})
+		if status == http.StatusCreated {
+			c.serviceEvents.add("ADDED", []byte(name))
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
 func (c *cluster) steady(o order) *timings {
 	t := &timings{Writes: []float32{}, Leases: []float32{}, Gets: []float32{}, Lists: []float32{}, Probes: []float32{}}
 	c.admin.endpoint()
+	services := c.ensureServices(serviceChangeSeconds * o.ServiceRate)
 	began := time.Now()
 	end := began.Add(time.Duration(o.Seconds) * time.Second)
 	var group sync.WaitGroup
@@ -65,7 +86,9 @@ func (c *cluster) steady(o order) *timings {
 	every(nodeStatusPeriod/nodes, func(i int) { t.measure(&t.Writes, c.kubelets[i%c.Nodes].reportStatus) })
 	every(changesPerReplacement*time.Second/time.Duration(o.Rate), func(int) { c.replacePod(t) })
 	if o.ServiceRate > 0 {
-		every(time.Second/time.Duration(o.ServiceRate), func(int) { t.measure(&t.Writes, c.changeService) })
+		every(time.Second/time.Duration(o.ServiceRate), func(i int) {
+			t.measure(&t.Writes, func() { c.changeService(services[i%len(services)]) })
+		})
 	}
 	if o.ListSeconds > 0 {
 		every(time.Duration(o.ListSeconds)*time.Second, func(i int) {
