@@ -5,7 +5,7 @@
  * waits for the webhook.
  */
 
-import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
+import { type Clock, type Log, messageOf, sleepOn, type Timer } from "@quorate/base";
 import { loadBottleneck, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import type Bottleneck from "bottleneck";
 import PQueue from "p-queue";
@@ -125,10 +125,7 @@ export class AuditWebhookBackend implements AuditSink {
     this.#isClosing = true;
     this.#sendBatch();
     for (const end of this.#pauses) end();
-    await Promise.race([
-      Promise.all(this.#deliveries.keys()),
-      new Promise<void>((resolve) => this.#clock.setTimer(CLOSE_MS, resolve)),
-    ]);
+    await Promise.race([Promise.all(this.#deliveries.keys()), sleepOn(this.#clock, CLOSE_MS)]);
     this.#isClosed = true;
     this.#lost.leftAtStop([...this.#deliveries.values()].reduce((sum, events) => sum + events, 0));
     await this.#pace.disconnect();

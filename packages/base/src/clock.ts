@@ -17,6 +17,11 @@ export interface Clock {
   setTimer(delayMs: number, run: () => void): Timer;
 }
 
+/** Resolves `delayMs` from now. It can't be cancelled, and does not keep the process alive. */
+export function sleepOn(clock: Pick<Clock, "setTimer">, delayMs: number): Promise<void> {
+  return new Promise((resolve) => clock.setTimer(delayMs, resolve));
+}
+
 /** The process's clock. */
 export class SystemClock implements Clock {
   now(): number {

@@ -1,7 +1,15 @@
 export { BoundedCache } from "./bounded-cache.ts";
 export { BytePool } from "./byte-pool.ts";
 export { compareBytes, dataViewOf, equalBytes, prefixEnd } from "./bytes.ts";
-export { type Clock, ManualClock, SystemClock, startPolling, startTimer, type Timer } from "./clock.ts";
+export {
+  type Clock,
+  ManualClock,
+  SystemClock,
+  sleepOn,
+  startPolling,
+  startTimer,
+  type Timer,
+} from "./clock.ts";
 export { CodedError, hasCode, messageOf } from "./coded-error.ts";
 export { CRC32C_START, crc32c, crc32cOf } from "./crc32c.ts";
 export { escapeControlCharacters } from "./escape-control-characters.ts";

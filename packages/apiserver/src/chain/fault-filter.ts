@@ -2,7 +2,7 @@
  * Fault injection, for testing clients against rare failures. Runs after authorization, so that faults hit
  * requests that would have succeeded. Installed only if there is a fault source.
  */
-import type { Clock } from "@quorate/base";
+import { type Clock, sleepOn } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
 import { dropResponse } from "../faults/drop-response.ts";
 import type { FaultSource } from "../faults/fault-source.ts";
@@ -39,7 +39,7 @@ export class FaultFilter implements Filter {
     if (lostAnswer) exchange.responder = dropResponse(exchange.request, lostAnswer.instead);
     if (refusal) throw refusal;
     if (asOf !== undefined) exchange.query = queryAsOf(exchange.query, asOf);
-    if (delayMs) return new Promise((resolve) => void this.#clock.setTimer(delayMs, resolve));
+    if (delayMs) return sleepOn(this.#clock, delayMs);
   }
 }
 

@@ -5,7 +5,7 @@ import { untilAskedToStop } from "@quorate/host/stop-signals";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { completeJoin } from "@quorate/server/complete-join";
 import { givenFlagsOf, JOIN_FLAGS, LOG_FLAGS, MEMBER_FLAGS } from "@quorate/server/member-flags";
-import { levelOfVerbosity, openLog } from "@quorate/server/member-log";
+import { asLog, levelOfVerbosity, openLog } from "@quorate/server/member-log";
 import type { ServeFlags } from "@quorate/server/serve-flags";
 import { Command, Option } from "commander";
 import { exitAfterFailure } from "./exit-after-failure.ts";
@@ -22,7 +22,7 @@ async function runArbiter(given: ServeFlags, command: Command): Promise<void> {
   const arbiter = await startArbiter(flags, log);
   if (arbiter.pkiFolder !== undefined) {
     const { keepCertificatesRenewed } = await import("@quorate/cluster-pki/renew-certificates");
-    keepCertificatesRenewed(arbiter.pkiFolder, flags.name, (level, text, fields) => log[level](fields, text));
+    keepCertificatesRenewed(arbiter.pkiFolder, flags.name, asLog(log));
   }
   await Promise.all([giveBackMemory(), notifySystemd("READY=1")]);
   log.info({ peerUrls: flags.listenPeerUrls }, "the arbiter runs");

@@ -17,7 +17,7 @@ import { exitAfterFailure } from "./exit-after-failure.ts";
 const STOP_MS = 9_000;
 
 async function serve(flags: ServeFlags, given: readonly string[], stopping: StopSignals): Promise<void> {
-  const [{ completeFlags }, { levelOfVerbosity, openLog }, { startMember }] = await Promise.all([
+  const [{ completeFlags }, { asLog, levelOfVerbosity, openLog }, { startMember }] = await Promise.all([
     import("@quorate/server/complete-flags"),
     import("@quorate/server/member-log"),
     import("@quorate/server/start-member"),
@@ -55,7 +55,7 @@ async function serve(flags: ServeFlags, given: readonly string[], stopping: Stop
   const pkiFolder = findPkiFolder(name, peers.tls?.certFile) ?? findPkiFolder(name, files.serving.certFile);
   if (pkiFolder !== undefined) {
     const { keepCertificatesRenewed } = await import("@quorate/cluster-pki/renew-certificates");
-    keepCertificatesRenewed(pkiFolder, name, (level, text, fields) => log[level](fields ?? {}, text));
+    keepCertificatesRenewed(pkiFolder, name, asLog(log));
   }
   const failure = await Promise.race([stopping.asked, member.ended]);
   if (failure instanceof Error) throw failure;

@@ -1,7 +1,7 @@
 /**
  * What the leader does for the cluster on request: lease renewals, membership changes, leadership transfer.
  */
-import { type Clock, CodedError } from "@quorate/base";
+import { type Clock, CodedError, sleepOn } from "@quorate/base";
 import { type KvHash, kvError } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
 import type { MemberBook } from "../members/member-book.ts";
@@ -68,7 +68,7 @@ export class LeaderDuties {
     const end = clock.now() + transferMs;
     while (leader() !== to) {
       if (clock.now() > end) throw kvError("TIMEOUT");
-      await new Promise<void>((resolve) => clock.setTimer(LOOK_MS, resolve));
+      await sleepOn(clock, LOOK_MS);
     }
   }
 

@@ -5,7 +5,7 @@
  * No read barrier follows a change: an added member that is not running yet may have cost the quorum. The
  * local state also reveals a change whose response was lost, as when a leader removes itself.
  */
-import { CodedError, hasCode } from "@quorate/base";
+import { CodedError, hasCode, sleepOn } from "@quorate/base";
 import {
   type CallOptions,
   checkPeerUrls,
@@ -133,7 +133,7 @@ export class ClusterMembership implements Membership {
       // A removed member may only learn of it when the others reject its connections.
       if (leaving === replica.id && hasCode(replica.failure, "MEMBER_REMOVED")) return;
       if (clock.now() > end) throw kvError("TIMEOUT");
-      await new Promise<void>((resolve) => clock.setTimer(LOOK_MS, resolve));
+      await sleepOn(clock, LOOK_MS);
     }
   }
 

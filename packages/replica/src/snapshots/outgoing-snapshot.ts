@@ -6,7 +6,7 @@
  */
 import type { Socket } from "node:net";
 import { crc32 } from "node:zlib";
-import { type Clock, messageOf } from "@quorate/base";
+import { type Clock, messageOf, sleepOn } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
 import type { HostNetwork } from "../peers/host-network.ts";
 import { writeSnapshotHead } from "../peers/peer-codec.ts";
@@ -151,7 +151,7 @@ export class OutgoingSnapshot {
         } finally {
           connection.socket.destroy();
         }
-        await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
+        await sleepOn(clock, RETRY_MS);
       }
     } finally {
       await this.#chunks.return?.();

@@ -8,7 +8,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, CodedError, hasCode, messageOf, SystemClock } from "@quorate/base";
+import { type Clock, CodedError, hasCode, messageOf, SystemClock, sleepOn } from "@quorate/base";
 import { REPLACE_MEMBER } from "@quorate/disk";
 import { type OrderedStore, readMarks, readMetaRecords, type StatePoint } from "@quorate/mvcc";
 import {
@@ -67,7 +67,7 @@ export async function rebuildState<State>(
   if (urls.length === 0) throw new CodedError("STATE_DAMAGED", `${problem}; ${REPLACE_MEMBER}`);
   note(`${problem}; rebuilding the state from the leader or another member: ${urls.join(", ")}`);
   const failures = new Map<string, unknown>();
-  const pause = () => new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
+  const pause = () => sleepOn(clock, RETRY_MS);
   for (const end = clock.now() + (options.waitMs ?? WAIT_MS); ; await pause()) {
     const rebuilt = await fromPeers(options, urls, failures);
     if (rebuilt) return rebuilt;
