@@ -7,7 +7,7 @@ import { objectsIn, stringIn, stringsIn } from "@quorate/object";
 import { encodeProtobuf } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { openObjectStores, type ResourceStore } from "../src/index.ts";
-import { AddressRange } from "../src/kinds/address-range.ts";
+import { AddressRange, blockOf } from "../src/kinds/address-range.ts";
 import { context, openStores, schema, service } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
 
@@ -210,6 +210,34 @@ test("a full range is an error, and a deleted service makes room", async (t) => 
   t.is((await create("x")).spec?.clusterIP, gone.spec?.clusterIP);
 });
 
+test("the search for the last free address of a range skips the full blocks", (t) => {
+  for (const [cidr, free] of [
+    ["10.0.0.0/16", "10.0.77.64"],
+    ["10.0.0.0/16", "10.0.0.63"],
+    ["10.0.0.0/16", "10.0.255.254"],
+    ["fd00::/112", "fd00::abff"],
+  ] as const) {
+    let probes = 0;
+    const has = (address: string) => ++probes > 0 && address !== free;
+    const countInBlock = (first: string) =>
+      first !== blockOf(first) ? 0 : first === blockOf(free) ? 63 : 64;
+    t.is(new AddressRange(cidr).findFree({ has, countInBlock }, seededRandom(1)), free);
+    t.true(probes < 1500, `${probes} probes for ${free}`);
+  }
+});
+
+test("an address that is released in a full block is allocated again", async (t) => {
+  const { create, services } = await openServices(t, { serviceCidrs: ["10.0.0.0/24"] });
+  const holders = new Map<unknown, string>();
+  for (let i = 1; i <= 254; i++) holders.set((await create(`s${i}`)).spec?.clusterIP, `s${i}`);
+  t.is(holders.size, 254);
+  for (const address of ["10.0.0.64", "10.0.0.100", "10.0.0.191"]) {
+    t.is((await refusal(t, services.create(service("x"), context("ns")))).code, 500);
+    await services.delete("ns", holders.get(address)!, {}, context("ns"));
+    t.is((await create(holders.get(address)!)).spec?.clusterIP, address);
+  }
+});
+
 test("a rejected service leaves no address behind, nor does a dry run", async (t) => {
   const { services, addresses } = await openServices(t);
   t.is((await refusal(t, services.create(service("A_"), context("ns")))).code, 422);
@@ -376,7 +404,10 @@ test("addresses are written as RFC 5952 says", (t) => {
     ["fd00:0:1::/126", "fd00:0:1::1"],
   ] as const) {
     t.is(
-      new AddressRange(cidr).findFree((one) => one !== address, seededRandom(1)),
+      new AddressRange(cidr).findFree(
+        { has: (one) => one !== address, countInBlock: () => 0 },
+        seededRandom(1),
+      ),
       address,
     );
   }

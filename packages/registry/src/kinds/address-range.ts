@@ -17,6 +17,22 @@ const STATIC_PART = 16n;
 /** Bound: how many addresses of a larger range are searched. */
 const SEARCHED_MAX = 1n << 32n;
 
+/** Addresses are counted in aligned blocks of this size, so that a search skips those that are full. */
+const BLOCK_SIZE = 64;
+
+/** The addresses that are allocated. */
+export interface TakenAddresses {
+  has(address: string): boolean;
+  /** A lower bound of how many are taken in the block that begins with `first`; 0 if none begins there. */
+  countInBlock(first: string): number;
+}
+
+/** The first address of an address's block. */
+export function blockOf(address: string): string {
+  const bytes = parseIp(address);
+  return bytes ? addressText([...bytes.slice(0, -1), bytes.at(-1)! & -BLOCK_SIZE]) : "";
+}
+
 /** The usable addresses of one network. */
 export class AddressRange {
   readonly cidr: string;
@@ -48,24 +64,24 @@ export class AddressRange {
   }
 
   /** A free address; undefined where all are allocated. */
-  findFree(isTaken: (address: string) => boolean, random: Random): string | undefined {
-    const upper = this.#searchFrom(this.#upper, this.#last, isTaken, random);
-    return upper ?? this.#searchFrom(this.#first, this.#upper - 1n, isTaken, random);
+  findFree(taken: TakenAddresses, random: Random): string | undefined {
+    const upper = this.#searchFrom(this.#upper, this.#last, taken, random);
+    return upper ?? this.#searchFrom(this.#first, this.#upper - 1n, taken, random);
   }
 
-  #searchFrom(
-    first: bigint,
-    last: bigint,
-    isTaken: (address: string) => boolean,
-    random: Random,
-  ): string | undefined {
+  #searchFrom(first: bigint, last: bigint, taken: TakenAddresses, random: Random): string | undefined {
     const size = last - first + 1n;
     if (size <= 0n) return undefined;
     const searched = size < SEARCHED_MAX ? size : SEARCHED_MAX;
-    const start = BigInt(random.int(Number(searched)));
-    for (let step = 0n; step < searched; step++) {
-      const address = this.#text(first + ((start + step) % searched));
-      if (!isTaken(address)) return address;
+    const start = first + BigInt(random.int(Number(searched)));
+    return this.#firstFree(start, first + searched, taken) ?? this.#firstFree(first, start, taken);
+  }
+
+  #firstFree(start: bigint, end: bigint, taken: TakenAddresses): string | undefined {
+    for (let value = start; value < end; ) {
+      const address = this.#text(value);
+      if (!taken.has(address)) return address;
+      value += BigInt(taken.countInBlock(address) === BLOCK_SIZE ? BLOCK_SIZE : 1);
     }
     return undefined;
   }
@@ -89,5 +105,7 @@ function numberOf(bytes: readonly number[]): bigint {
 }
 
 function bytesOf(value: bigint, length: number): number[] {
-  return Array.from({ length }, (_, i) => Number((value >> BigInt((length - 1 - i) * 8)) & 0xffn));
+  const bytes = new Array<number>(length);
+  for (let at = length - 1, rest = value; at >= 0; at--, rest >>= 8n) bytes[at] = Number(rest & 0xffn);
+  return bytes;
 }

@@ -4,26 +4,34 @@ import type { CachedObject } from "../cache/cached-object.ts";
 import type { EventRing } from "../cache/event-ring.ts";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 
+/** What else a HeldAllocations does with each value. */
+export interface HeldOptions<Value> {
+  /** Called for each value of each Service that is indexed. */
+  readonly onHeld?: (value: Value) => void;
+  /** The first value of the block in which a value is counted. */
+  readonly blockOf?: (value: Value) => Value;
+}
+
 /** An index of the Services' cache by cluster IP or by node port. */
 export class HeldAllocations<Value> {
   readonly #services: ResourceCache;
   readonly #valuesOf: (spec: ServiceSpec | undefined) => Iterable<Value>;
-  readonly #onHeld: (value: Value) => void;
+  readonly #options: HeldOptions<Value>;
   /** The number of Services with each value: earlier releases could give one out twice. */
   readonly #counts = new Map<Value, number>();
+  readonly #blockCounts = new Map<Value, number>();
   #unreadable = 0;
   #ring: EventRing | undefined;
   #sequence = 0;
 
-  /** `onHeld` is called for each value of each Service that is indexed. */
   constructor(
     services: ResourceCache,
     valuesOf: (spec: ServiceSpec | undefined) => Iterable<Value>,
-    onHeld: (value: Value) => void = () => {},
+    options: HeldOptions<Value> = {},
   ) {
     this.#valuesOf = valuesOf;
     this.#services = services;
-    this.#onHeld = onHeld;
+    this.#options = options;
   }
 
   /** False while a Service can't be read, so that its values are unknown. */
@@ -35,6 +43,12 @@ export class HeldAllocations<Value> {
   has(value: Value): boolean {
     this.#catchUp();
     return this.#counts.has(value);
+  }
+
+  /** How many different values are held in the block that begins with `first`; 0 if none begins there. */
+  countInBlock(first: Value): number {
+    this.#catchUp();
+    return this.#blockCounts.get(first) ?? 0;
   }
 
   #catchUp(): void {
@@ -50,6 +64,7 @@ export class HeldAllocations<Value> {
     this.#ring = ring;
     this.#sequence = ring.end;
     this.#counts.clear();
+    this.#blockCounts.clear();
     this.#unreadable = 0;
     tree.visit("", undefined, (_key, service) => {
       this.#count(service, 1);
@@ -62,11 +77,18 @@ export class HeldAllocations<Value> {
       this.#unreadable += change;
       return;
     }
+    const { onHeld, blockOf } = this.#options;
     for (const value of this.#valuesOf(service.valueAt("spec") as ServiceSpec | undefined)) {
-      const count = (this.#counts.get(value) ?? 0) + change;
-      if (count > 0) this.#counts.set(value, count);
-      else this.#counts.delete(value);
-      if (change > 0) this.#onHeld(value);
+      const { size } = this.#counts;
+      addTo(this.#counts, value, change);
+      if (blockOf && this.#counts.size !== size) addTo(this.#blockCounts, blockOf(value), change);
+      if (change > 0) onHeld?.(value);
     }
   }
+}
+
+function addTo<Key>(counts: Map<Key, number>, key: Key, change: number): void {
+  const count = (counts.get(key) ?? 0) + change;
+  if (count > 0) counts.set(key, count);
+  else counts.delete(key);
 }

@@ -22,7 +22,7 @@ import { encodeStored } from "../cache/stored-bytes.ts";
 import type { CompanionWrite } from "../guarded-txn.ts";
 import { fillSystemMetadata } from "../object-names.ts";
 import type { WriteContext } from "../resource-store.ts";
-import { AddressRange, type IpFamily } from "./address-range.ts";
+import { AddressRange, blockOf, type IpFamily, type TakenAddresses } from "./address-range.ts";
 import { HeldAllocations } from "./held-allocations.ts";
 import { familyOf, fillFamilies, keepsFamilies } from "./service-families.ts";
 
@@ -53,7 +53,7 @@ export class ServiceAddresses {
 
   constructor(options: ServiceAddressesOptions) {
     this.#options = options;
-    this.#held = new HeldAllocations(options.services, addressesOf);
+    this.#held = new HeldAllocations(options.services, addressesOf, { blockOf });
   }
 
   /** Fills in families and addresses of `next`; returns the IPAddresses to write and to delete. */
@@ -114,9 +114,12 @@ export class ServiceAddresses {
   }
 
   #findFree(service: Service, family: string, ranges: readonly AddressRange[]): string {
-    const isTaken = (address: string): boolean => this.#isTaken(address);
+    const taken: TakenAddresses = {
+      has: (address) => this.#isTaken(address),
+      countInBlock: (first) => this.#held.countInBlock(first),
+    };
     for (const range of ranges) {
-      const address = range.findFree(isTaken, this.#options.random);
+      const address = range.findFree(taken, this.#options.random);
       if (address !== undefined) return address;
     }
     const name = service.metadata.name ?? "";
@@ -126,7 +129,7 @@ export class ServiceAddresses {
   }
 
   #isTaken(address: string): boolean {
-    return this.#options.addresses.tree.get(address) !== undefined || this.#held.has(address);
+    return this.#held.has(address) || this.#options.addresses.tree.get(address) !== undefined;
   }
 
   #addressWrite(address: string, service: Service, context: WriteContext): CompanionWrite {

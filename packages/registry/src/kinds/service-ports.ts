@@ -46,7 +46,9 @@ export class ServicePorts {
 
   constructor(options: ServicePortsOptions) {
     this.#options = options;
-    this.#held = new HeldAllocations(options.services, portsOf, (port) => this.#unheldSince.delete(port));
+    this.#held = new HeldAllocations(options.services, portsOf, {
+      onHeld: (port) => this.#unheldSince.delete(port),
+    });
   }
 
   /** Reads kube-apiserver's bitmap, if this write involves node ports. */
