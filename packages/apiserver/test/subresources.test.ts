@@ -127,6 +127,18 @@ test("an eviction deletes a pod, unless its budget allows no disruption", async 
   t.like(budget.status.conditions?.[0], { type: "DisruptionAllowed", status: "False" });
 });
 
+test("an eviction follows a change of a budget's selector", async (t) => {
+  const { admin } = t.context;
+  await runningPod(admin, "reselected");
+  const spec = (app: string) => ({ selector: { matchLabels: { app } }, minAvailable: 1 });
+  const budget = { kind: "PodDisruptionBudget", apiVersion: "policy/v1", metadata: { name: "moving" } };
+  const evict = () => admin.post(`${PODS}/reselected/eviction`, eviction("reselected"));
+  await admin.post(BUDGETS, { ...budget, spec: spec("reselected") });
+  t.is((await evict()).status, 429);
+  await admin.patch(`${BUDGETS}/moving`, "merge", { spec: spec("another") });
+  t.is((await evict()).status, 201);
+});
+
 test("an eviction that is meant for an earlier pod of the name leaves no mark on this one", async (t) => {
   const { admin } = t.context;
   const { json: made } = await admin.post(PODS, pod("heir"));

@@ -3,6 +3,7 @@ import {
   forbiddenAccess,
   type JsonObject,
   type KubernetesObject,
+  LabelSelector,
   type LabelSelectorSpec,
   labelSelectorFrom,
   numberIn,
@@ -11,7 +12,7 @@ import {
   stringIn,
   tooManyRequests,
 } from "@quorate/object";
-import type { ObjectStores } from "@quorate/registry";
+import type { ObjectStores, StoredObject } from "@quorate/registry";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { updateStatusAsServer } from "../update-status-as-server.ts";
 import { setCondition } from "./set-condition.ts";
@@ -20,20 +21,29 @@ import { setCondition } from "./set-condition.ts";
 const DISRUPTED_PODS_MAX = 2000;
 const BUDGETS = { group: "policy", resource: "poddisruptionbudgets" };
 
-/** Budgets with a selector that can't be read protect nothing. */
+/** Each eviction tests all budgets of its namespace. */
+const selectors = new WeakMap<StoredObject, LabelSelector>();
+
+/** The budgets that select a pod. */
 export async function budgetsOf(stores: ObjectStores, pod: KubernetesObject): Promise<KubernetesObject[]> {
   const namespace = pod.metadata.namespace ?? "";
   const { items } = await stores.store(BUDGETS.group, BUDGETS.resource).list({ namespace });
-  return items
-    .map((item) => item.decode())
-    .filter((budget) => {
-      try {
-        const spec = budget.spec?.selector as LabelSelectorSpec | undefined;
-        return labelSelectorFrom(spec).matches(pod.metadata.labels);
-      } catch {
-        return false;
-      }
-    });
+  return items.filter((item) => selectorOf(item).matches(pod.metadata.labels)).map((item) => item.decode());
+}
+
+/** A budget with an invalid selector protects nothing. */
+function selectorOf(budget: StoredObject): LabelSelector {
+  let selector = selectors.get(budget);
+  if (selector === undefined) {
+    const spec = budget.valueAt("spec.selector") as LabelSelectorSpec | undefined;
+    try {
+      selector = labelSelectorFrom(spec);
+    } catch {
+      selector = LabelSelector.nothing;
+    }
+    selectors.set(budget, selector);
+  }
+  return selector;
 }
 
 /** Whether a pod that is not ready may be evicted without counting as a disruption. */
