@@ -3,6 +3,7 @@
  * read the variable `device`. The API server only compiles them and estimates their cost; the scheduler runs
  * them.
  */
+import { BoundedCache } from "@quorate/base";
 import { compile } from "./compile.ts";
 import { Environment } from "./environment.ts";
 import { LISTS_OF_1_37 } from "./library/lists.ts";
@@ -27,14 +28,19 @@ const VALUE_BYTES_MAX = 64;
 const ENTRIES_MAX = 32;
 const ATTRIBUTE_TYPES = [BOOL, INT, STRING, ANY, DYN, VERSION_TYPE];
 
-const environments = new Map<string, Environment>();
+/** Bound: valid expressions whose cost is cached. Each claim of a template repeats those of the template. */
+const COSTS_MAX = 256;
 
-function environmentOf({
-  consumableCapacity,
-  listAttributes,
-  minCompatibility,
-}: DeviceFeatures): Environment {
-  const key = `${consumableCapacity} ${listAttributes} ${minCompatibility}`;
+const environments = new Map<string, Environment>();
+const costs = new BoundedCache<string, { readonly maxCost: number }>(COSTS_MAX);
+
+function keyOf({ consumableCapacity, listAttributes, minCompatibility }: DeviceFeatures): string {
+  return `${consumableCapacity} ${listAttributes} ${minCompatibility}`;
+}
+
+function environmentOf(features: DeviceFeatures): Environment {
+  const { consumableCapacity, listAttributes, minCompatibility } = features;
+  const key = keyOf(features);
   let environment = environments.get(key);
   if (environment === undefined) {
     const fields = new Map([
@@ -72,11 +78,18 @@ export function compileDeviceExpression(
   use: "selector" | "attribute",
   features: DeviceFeatures,
 ): { readonly maxCost: number } | { readonly problem: string; readonly cannotStart?: boolean | undefined } {
+  const key = `${use} ${keyOf(features)} ${expression}`;
+  const known = costs.touch(key);
+  if (known !== undefined) return known;
   const compiled = compile(expression, environmentOf(features));
   if (!compiled.program) return compiled;
   const { resultType } = compiled.program;
   const wanted = (use === "selector" ? selectorMismatch : attributeMismatch)(resultType, features);
-  if (wanted === undefined) return { maxCost: compiled.program.estimate().max };
+  if (wanted === undefined) {
+    const cost = { maxCost: compiled.program.estimate().max };
+    costs.set(key, cost);
+    return cost;
+  }
   return { problem: `must evaluate to ${wanted}, not ${String(resultType).replace(/\bany\b/g, ANY.name)}` };
 }
 
