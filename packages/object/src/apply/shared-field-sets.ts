@@ -16,6 +16,8 @@ const SETS_MAX = 256;
 const LENGTH_MAX = 8_192;
 /** Bound: short sets. Each node's Lease has its own, which names the uid of the Node. */
 const SHORT = { setsMax: 8_192, lengthMax: 320 } as const;
+/** Bound: large sets, such as those of a pod with hundreds of variables and volumes. */
+const LARGE = { setsMax: 16, lengthMax: 65_536 } as const;
 /** Sharing a set costs more than parsing it, so of the first misses only one in this many does it. */
 const LEARNING_EVERY = 13;
 /** Bound: short sets that were missed last. An update has its set twice: in the request and as stored. */
@@ -24,7 +26,7 @@ const RECENT_MAX = 3;
 
 const longSets = new BoundedCache<string, JsonObject>(SETS_MAX);
 const shortSets = new BoundedCache<string, JsonObject>(SHORT.setsMax);
-const setsFor = ({ length }: string) => (length <= SHORT.lengthMax ? shortSets : longSets);
+const largeSets = new BoundedCache<string, JsonObject>(LARGE.setsMax);
 const missedShortSets = new BoundedCache<string, true>(MISSED_MAX);
 const texts = new WeakMap<object, string>();
 let misses = 0;
@@ -32,10 +34,16 @@ let misses = 0;
 let recent: readonly FieldSet[] = [];
 let newSets = 0;
 
+function setsFor({ length }: string): BoundedCache<string, JsonObject> {
+  if (length <= SHORT.lengthMax) return shortSets;
+  return length <= LENGTH_MAX ? longSets : largeSets;
+}
+
 /** As `parseJson`; the result may be shared, and is frozen then. */
 export function parseFieldSet(text: string): JsonValue {
+  if (text.length > LARGE.lengthMax) return parseJson(text);
   const sets = setsFor(text);
-  const known = text.length > LENGTH_MAX ? undefined : sets.get(text);
+  const known = sets.get(text);
   if (known !== undefined) return known;
   const fields = parseJson(text);
   if (isWorthSharing(text) && isObject(fields) && shareFieldSet(fields)) sets.set(text, fields);
@@ -65,7 +73,7 @@ export function recentFieldSet(fields: FieldSet): FieldSet {
 /** Freezes a set that nobody else has, and caches its text. False if it is too long or not canonical. */
 export function shareFieldSet(fields: JsonObject): boolean {
   const text = objectJson(fields);
-  if (text.length > LENGTH_MAX || !freezeFields(fields)) return false;
+  if (text.length > LARGE.lengthMax || !freezeFields(fields)) return false;
   texts.set(fields, text);
   return true;
 }
