@@ -104,9 +104,12 @@ export function withRawExtensions(object: Typed, json: string): string {
   return pathsOf(object).reduce((text, path) => replaceAlong(path, object, text), json);
 }
 
-function pathsOf({ apiVersion, kind }: Typed): readonly Path[] {
+/** Only the paths at which the object has a value: following one takes a pass over the object's JSON. */
+function pathsOf(object: Typed): readonly Path[] {
+  const { apiVersion, kind } = object;
   if (!KINDS.has(kind)) return NO_PATHS;
-  return RAW_EXTENSION_PATHS.get(`${String(apiVersion).split("/")[0]}/${kind}`) ?? NO_PATHS;
+  const paths = RAW_EXTENSION_PATHS.get(`${String(apiVersion).split("/")[0]}/${kind}`) ?? NO_PATHS;
+  return paths.filter((path) => valuesAt(path, object).length > 0);
 }
 
 function isComposite(value: unknown): value is object {
