@@ -1,5 +1,12 @@
 /** Server-side apply: a PATCH with its manager's desired fields, which creates the object if it is absent. */
-import { badRequest, bindNamespace, conflict, type JsonObject, type KubernetesObject } from "@quorate/object";
+import {
+  badRequest,
+  bindNamespace,
+  cloneObject,
+  conflict,
+  type JsonObject,
+  type KubernetesObject,
+} from "@quorate/object";
 import type { DecodeError } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import { readConfiguration, requireConfigurationOf } from "../body/apply-body.ts";
@@ -36,7 +43,7 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
       const live = current && codec.versioned(current);
       const { pacer } = exchange;
       const applied = await trackApply(request, live, config, writer);
-      const next = applied === live ? structuredClone(live) : completed(request, applied);
+      const next = applied === live ? cloneObject(live) : completed(request, applied);
       if (next.metadata.uid && current === undefined) throw noSuchObject(request, next.metadata.uid);
       bindNamespace(next, request.namespace);
       requireName(next, request.name);
