@@ -41,7 +41,8 @@ export class NodeReferences {
   readonly #sources = new Map<string, Source>();
   readonly #nodes = new Map<string, Node>();
   readonly #volumes = new Map<string, Volume>();
-  readonly #volumesBySecret = new Map<string, Set<string>>();
+  /** By secret and claim: how many volumes that are bound to the claim name the secret. */
+  readonly #claimsBySecret = new Map<string, Map<string, number>>();
 
   /** `targetsOf` reads what a pod refers to. */
   constructor(targetsOf: (pod: StoredObject) => readonly string[]) {
@@ -75,27 +76,30 @@ export class NodeReferences {
     const { node, targets } = source;
     if (--node.sources === 0) this.#nodes.delete(node.name);
     if (source.unread) node.unread.delete(source);
-    else count(node, targets, -1);
+    else count(node.counts, targets, -1);
   }
 
   /** A persistent volume that is bound to a claim, with the secrets to mount it; it may name one twice. */
   setVolume(key: string, claim: string, secrets: readonly string[]): void {
     this.removeVolume(key);
-    this.#volumes.set(key, { claim, secrets: new Set(secrets) });
-    for (const secret of secrets) {
-      const volumes = this.#volumesBySecret.get(secret);
-      if (volumes) volumes.add(key);
-      else this.#volumesBySecret.set(secret, new Set([key]));
-    }
+    const volume = { claim, secrets: new Set(secrets) };
+    this.#volumes.set(key, volume);
+    this.#countSecrets(volume, 1);
   }
 
   removeVolume(key: string): void {
-    for (const secret of this.#volumes.get(key)?.secrets ?? []) {
-      const volumes = this.#volumesBySecret.get(secret)!;
-      volumes.delete(key);
-      if (volumes.size === 0) this.#volumesBySecret.delete(secret);
-    }
+    const volume = this.#volumes.get(key);
+    if (volume !== undefined) this.#countSecrets(volume, -1);
     this.#volumes.delete(key);
+  }
+
+  #countSecrets({ claim, secrets }: Volume, by: number): void {
+    for (const secret of secrets) {
+      const claims = this.#claimsBySecret.get(secret) ?? new Map<string, number>();
+      count(claims, [claim], by);
+      if (claims.size > 0) this.#claimsBySecret.set(secret, claims);
+      else this.#claimsBySecret.delete(secret);
+    }
   }
 
   /** Whether something on the node is the object or refers to it, directly or through a volume. */
@@ -107,7 +111,7 @@ export class NodeReferences {
       source.targets = this.#targetsOf(source.unread!);
       source.unread = undefined;
       node.unread.delete(source);
-      count(node, source.targets, 1);
+      count(node.counts, source.targets, 1);
       if (this.#refersTo(node, target)) return true;
     }
     return false;
@@ -117,12 +121,16 @@ export class NodeReferences {
     if (node.counts.has(target)) return true;
     const volume = this.#volumes.get(target);
     if (volume !== undefined) return node.counts.has(volume.claim);
-    for (const key of this.#volumesBySecret.get(target) ?? []) if (this.#refersTo(node, key)) return true;
+    const claims = this.#claimsBySecret.get(target);
+    if (claims === undefined) return false;
+    // All volumes of a storage class may name the same secret.
+    const [few, many] = claims.size < node.counts.size ? [claims, node.counts] : [node.counts, claims];
+    for (const claim of few.keys()) if (many.has(claim)) return true;
     return false;
   }
 }
 
-function count({ counts }: Node, targets: readonly string[], by: number): void {
+function count(counts: Map<string, number>, targets: readonly string[], by: number): void {
   for (const target of targets) {
     const sum = (counts.get(target) ?? 0) + by;
     if (sum > 0) counts.set(target, sum);
