@@ -257,3 +257,22 @@ test("the printed fields of a stored pod give the row that the whole pod does", 
   });
   t.true(new Set(rows).size >= 5, rows.join("\n"));
 });
+
+for (const [gvk, unread] of [
+  [{ group: "", version: "v1", kind: "Node" }, "images"],
+  [{ group: "", version: "v1", kind: "Endpoints" }, "targetRef"],
+  [{ group: "discovery.k8s.io", version: "v1", kind: "EndpointSlice" }, "targetRef"],
+] as const) {
+  test(`the printed fields of a stored ${gvk.kind} give the row that the whole object does`, (t) => {
+    const { printer } = schema.kindOf(gvk);
+    const messages = new StoredMessages(schema, gvk);
+    const { json } = readFixture<CodecRow>("codec").find((row) =>
+      row.json.startsWith(`{"kind":"${gvk.kind}",`),
+    )!;
+    const message = messages.served(messages.encode(JSON.parse(json)), 7)!;
+    const masked = messages.decodeMasked(message, printer.printedFields!);
+    t.deepEqual(printer.print(masked, 0), printer.print(messages.decode(message), 0));
+    t.true(json.includes(`"${unread}"`));
+    t.false(objectJson(masked).includes(`"${unread}"`));
+  });
+}

@@ -38,7 +38,7 @@ import {
   validateNamespaceFinalize,
   validateNamespaceStatus,
 } from "./namespace/validation.ts";
-import { nodeCells, nodeCellsWithoutArchitecture } from "./node/columns.ts";
+import { NODE_PRINTED_FIELDS, nodeCells, nodeCellsWithoutArchitecture } from "./node/columns.ts";
 import { nodeDefaults } from "./node/defaults.ts";
 import { nodeStrategy } from "./node/strategy.ts";
 import { validateNode, validateNodeStatus, validateNodeUpdate } from "./node/validation.ts";
@@ -67,7 +67,7 @@ import {
 import { resourceQuotaWarnings } from "./quota/warnings.ts";
 import { replicationControllerDefaults } from "./replication-controller/defaults.ts";
 import { replicationControllerKind } from "./replication-controller/kind.ts";
-import { endpointsCells, serviceCells } from "./service/columns.ts";
+import { ENDPOINTS_PRINTED_FIELDS, endpointsCells, serviceCells } from "./service/columns.ts";
 import { serviceDefaults } from "./service/defaults.ts";
 import { validateEndpoints, validateEndpointsUpdate } from "./service/endpoints-validation.ts";
 import { serviceStrategy } from "./service/strategy.ts";
@@ -98,6 +98,7 @@ export const coreGroup: ApiGroup = {
       warnings: endpointsWarnings,
       columns: "Name/name Endpoints Age",
       cells: endpointsCells,
+      printedFields: ENDPOINTS_PRINTED_FIELDS,
     }),
     Event: defineKind<Event>({
       checkName: pathSegmentName,
@@ -131,6 +132,7 @@ export const coreGroup: ApiGroup = {
       columns:
         "Name/name Status Roles Age Version Internal-IP* External-IP* OS-Image* Kernel-Version* Container-Runtime*",
       cells: nodeCells,
+      printedFields: NODE_PRINTED_FIELDS,
       printedBefore: { change: "DetailedCells", cells: nodeCellsWithoutArchitecture },
     }),
     PersistentVolume: defineKind<PersistentVolume>({

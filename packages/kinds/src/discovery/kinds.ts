@@ -2,7 +2,7 @@
 
 import type { EndpointSlice } from "@quorate/schema/api/discovery/v1";
 import { type ApiGroup, defineKind } from "../api-group.ts";
-import { endpointSliceCells } from "./columns.ts";
+import { endpointSliceCells, SLICE_PRINTED_FIELDS } from "./columns.ts";
 import { discoveryDefaults } from "./defaults.ts";
 import { endpointSliceStrategy } from "./strategy.ts";
 import { validateEndpointSlice, validateEndpointSliceUpdate } from "./validation.ts";
@@ -20,6 +20,7 @@ export const discoveryGroup: ApiGroup = {
       warnings: endpointSliceWarnings,
       columns: "Name/name AddressType Ports Endpoints Age",
       cells: endpointSliceCells,
+      printedFields: SLICE_PRINTED_FIELDS,
     }),
   },
   defaults: discoveryDefaults,

@@ -8,6 +8,13 @@ import type { PodSpec } from "@quorate/schema/api/core/v1";
 /** The cells of one object; `nowMs` (since the epoch) is what ages are counted to. */
 export type CellPrinter<T = KubernetesObject> = (object: T, nowMs: number) => unknown[];
 
+/** What `nameOf` and `ageCell` read: the start of a kind's printed fields. */
+export const NAME_AND_AGE = {
+  kind: true,
+  apiVersion: true,
+  metadata: { name: true, creationTimestamp: true },
+} as const;
+
 export function nameOf(object: KubernetesObject): string {
   return object.metadata.name ?? "";
 }

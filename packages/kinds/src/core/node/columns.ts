@@ -1,9 +1,30 @@
 /** Printer columns of Nodes. */
+import type { Masked } from "@quorate/schema";
 import type { Node } from "@quorate/schema/api/core/v1";
-import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
+import { ageCell, type CellPrinter, NAME_AND_AGE, nameOf } from "../../generic/columns.ts";
+
+/** All that a Node's row shows: none of its images and volumes. */
+export const NODE_PRINTED_FIELDS = {
+  ...NAME_AND_AGE,
+  metadata: { ...NAME_AND_AGE.metadata, labels: true },
+  spec: { unschedulable: true },
+  status: {
+    conditions: { type: true, status: true },
+    addresses: true,
+    nodeInfo: {
+      kernelVersion: true,
+      osImage: true,
+      containerRuntimeVersion: true,
+      kubeletVersion: true,
+      architecture: true,
+    },
+  },
+} as const;
+
+type PrintedNode = Masked<Node, typeof NODE_PRINTED_FIELDS>;
 
 /** The cells of a Node, in the order of its columns. */
-export const nodeCells: CellPrinter<Node> = (node, nowMs) => {
+export const nodeCells: CellPrinter<PrintedNode> = (node, nowMs) => {
   const info = node.status?.nodeInfo;
   const kernel = info?.kernelVersion || "<unknown>";
   return [
@@ -21,10 +42,10 @@ export const nodeCells: CellPrinter<Node> = (node, nowMs) => {
 };
 
 /** The cells of earlier releases, whose Kernel-Version is that alone. */
-export const nodeCellsWithoutArchitecture: CellPrinter<Node> = (node, nowMs) =>
+export const nodeCellsWithoutArchitecture: CellPrinter<PrintedNode> = (node, nowMs) =>
   nodeCells(node, nowMs).with(-2, node.status?.nodeInfo?.kernelVersion || "<unknown>");
 
-function nodeStatus({ spec, status }: Node): string {
+function nodeStatus({ spec, status }: PrintedNode): string {
   const ready = status?.conditions?.findLast(({ type }) => type === "Ready");
   const state = ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown";
   return spec?.unschedulable ? `${state},SchedulingDisabled` : state;
@@ -32,7 +53,7 @@ function nodeStatus({ spec, status }: Node): string {
 
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 
-function nodeRoles(node: Node): string[] {
+function nodeRoles(node: PrintedNode): string[] {
   const roles = new Set<string>();
   for (const [key, value] of Object.entries(node.metadata.labels ?? {})) {
     if (key.startsWith(ROLE_PREFIX)) roles.add(key.slice(ROLE_PREFIX.length));
@@ -42,6 +63,6 @@ function nodeRoles(node: Node): string[] {
   return [...roles].sort();
 }
 
-function nodeAddress({ status }: Node, type: string): string {
+function nodeAddress({ status }: PrintedNode, type: string): string {
   return status?.addresses?.find((address) => address.type === type)?.address ?? "<none>";
 }

@@ -1,6 +1,14 @@
 /** Printer columns of Services and Endpoints. */
-import type { EndpointSubset, Endpoints, Service, ServicePort } from "@quorate/schema/api/core/v1";
-import { ageCell, type CellPrinter, formatLabels, listWithMore, nameOf } from "../../generic/columns.ts";
+import type { Masked } from "@quorate/schema";
+import type { Endpoints, Service, ServicePort } from "@quorate/schema/api/core/v1";
+import {
+  ageCell,
+  type CellPrinter,
+  formatLabels,
+  listWithMore,
+  NAME_AND_AGE,
+  nameOf,
+} from "../../generic/columns.ts";
 import type { LoadBalanced } from "./validation.ts";
 
 /** How many items of a list a cell shows. */
@@ -45,15 +53,23 @@ export function loadBalancerAddresses({ status }: LoadBalanced): string[] {
   return [...new Set(addresses)].sort();
 }
 
+/** All that the row of an Endpoints shows. */
+export const ENDPOINTS_PRINTED_FIELDS = {
+  ...NAME_AND_AGE,
+  subsets: { addresses: { ip: true }, ports: { port: true } },
+} as const;
+
+type PrintedEndpoints = Masked<Endpoints, typeof ENDPOINTS_PRINTED_FIELDS>;
+
 /** The cells of an Endpoints object, in the order of its columns. */
-export const endpointsCells: CellPrinter<Endpoints> = (endpoints, nowMs) => [
+export const endpointsCells: CellPrinter<PrintedEndpoints> = (endpoints, nowMs) => [
   nameOf(endpoints),
   endpointsText(endpoints.subsets ?? []),
   ageCell(endpoints, nowMs),
 ];
 
 /** A subset without ports counts its addresses, one with ports each address once a port. */
-function endpointsText(subsets: readonly EndpointSubset[]): string {
+function endpointsText(subsets: NonNullable<PrintedEndpoints["subsets"]>): string {
   if (subsets.length === 0) return "<none>";
   const shown: string[] = [];
   let count = 0;
