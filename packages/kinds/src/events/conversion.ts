@@ -31,5 +31,7 @@ export function asCoreEvent(event: AnyEvent): CoreEvent {
 }
 
 function renamed(object: JsonObject, names: Readonly<Record<string, string>>): JsonObject {
-  return Object.fromEntries(Object.entries(object).map(([key, value]) => [names[key] ?? key, value]));
+  const out: JsonObject = {};
+  for (const key in object) out[names[key] ?? key] = object[key];
+  return out;
 }

@@ -55,9 +55,11 @@ const ROLE_PREFIX = "node-role.kubernetes.io/";
 
 function nodeRoles(node: PrintedNode): string[] {
   const roles = new Set<string>();
-  for (const [key, value] of Object.entries(node.metadata.labels ?? {})) {
+  const { labels = {} } = node.metadata;
+  // Object.entries is several times slower on a map of many labels.
+  for (const key of Object.keys(labels)) {
     if (key.startsWith(ROLE_PREFIX)) roles.add(key.slice(ROLE_PREFIX.length));
-    else if (key === "kubernetes.io/role") roles.add(value);
+    else if (key === "kubernetes.io/role") roles.add(labels[key]!);
   }
   roles.delete("");
   return [...roles].sort();
