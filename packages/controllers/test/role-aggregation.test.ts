@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { type KubernetesObject, objectsIn } from "@quorate/object";
 import test from "ava";
 import { RoleAggregation } from "../src/roles/role-aggregation.ts";
-import { serverContext } from "../src/write-as-server.ts";
+import { changeObject, serverContext } from "../src/write-as-server.ts";
 import { controlPlane } from "./support/control-plane.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
@@ -98,4 +98,54 @@ test("a role whose write fails or stalls holds up no other, and is retried", asy
   t.truthy(
     await plane.until(at, (object) => String(objectsIn(object, "rules")[0]?.["resources"]) === "nodes"),
   );
+});
+
+test("a change decodes only the roles that are aggregated with it, and a removed label counts", async (t) => {
+  const plane = await controlPlane(t);
+  const create = (object: KubernetesObject) => plane.create(GROUP, "clusterroles", object);
+  const untilRules = (name: string, count: number) =>
+    plane.until([GROUP, "clusterroles", "", name], (object) => objectsIn(object, "rules").length === count);
+  for (const name of ["edit", "view"]) await create(role(name, { aggregationRule: sumOf(name) }));
+  await create(role("secrets", { rules: [rule("secrets")] }, { edit: "true" }));
+  const aggregation = new RoleAggregation(plane);
+  aggregation.start();
+  t.teardown(() => aggregation.stop());
+  await untilRules("edit", 1);
+  const store = plane.store(GROUP, "clusterroles");
+  const { items } = await store.list({ namespace: "" });
+  const unrelated = items.find(({ name }) => name === "secrets")!;
+  await create(role("nodes", { rules: [rule("nodes")] }, { view: "true" }));
+  await untilRules("view", 1);
+  let decoded = 0;
+  for (const method of ["decode", "decodeSparsely"] as const) {
+    const original = unrelated[method].bind(unrelated);
+    unrelated[method] = () => {
+      decoded++;
+      return original();
+    };
+  }
+  await create(role("pods", { rules: [rule("pods")] }, { view: "true" }));
+  await untilRules("view", 2);
+  await changeObject(store, plane.clock, {
+    namespace: "",
+    name: "pods",
+    change: ({ metadata }) => delete metadata.labels,
+  });
+  await untilRules("view", 1);
+  t.is(decoded, 0);
+});
+
+test("no role loses rules while the controller starts on many roles", async (t) => {
+  const plane = await controlPlane(t);
+  const create = (object: KubernetesObject) => plane.create(GROUP, "clusterroles", object);
+  const names = Array.from({ length: 450 }, (_, i) => `part-${i}`);
+  await create(role("all", { aggregationRule: sumOf("all"), rules: names.map(rule) }));
+  await Promise.all(names.map((name) => create(role(name, { rules: [rule(name)] }, { all: "true" }))));
+  await create(role("view", { aggregationRule: sumOf("all") }));
+  const before = await plane.until([GROUP, "clusterroles", "", "all"], () => true);
+  const aggregation = new RoleAggregation(plane);
+  aggregation.start();
+  await plane.until([GROUP, "clusterroles", "", "view"], (view) => objectsIn(view, "rules").length === 450);
+  await aggregation.stop();
+  t.deepEqual(await plane.until([GROUP, "clusterroles", "", "all"], () => true), before);
 });

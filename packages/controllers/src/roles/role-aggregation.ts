@@ -3,37 +3,53 @@
  * ClusterRoles that its selectors match, ordered by name, without duplicates. `admin`, `edit` and `view` are
  * aggregated roles.
  */
+import { WorkQueue } from "@quorate/client/work-queue";
 import {
   JsonSet,
-  type KubernetesObject,
+  type LabelSelector,
   type LabelSelectorSpec,
   labelSelectorFrom,
   listIn,
-  objectIn,
+  type ObjectMeta,
   objectsIn,
 } from "@quorate/object";
-import { type ResourceStore, timeSliced } from "@quorate/registry";
+import { IndexInformer, type ResourceStore, type StoredObject, timeSliced } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { type ObjectSyncs, OnePass } from "../one-pass.ts";
 import { changeObject } from "../write-as-server.ts";
 
-/** The rules that an aggregating role should have. */
-function aggregate(role: KubernetesObject, roles: readonly KubernetesObject[]): unknown[] {
+const CONCURRENCY = 5;
+/** Changes come in bursts, especially at start. */
+const BURST_MS = 50;
+
+interface Role {
+  readonly object: StoredObject;
+  readonly labels: ObjectMeta["labels"];
+}
+
+function selectorsOf(role: StoredObject): LabelSelector[] {
+  const specs = objectsIn(role.valueAt("aggregationRule"), "clusterRoleSelectors");
+  return specs.map((spec) => labelSelectorFrom(spec as LabelSelectorSpec));
+}
+
+/** The rules that an aggregating role should have. Decodes only the roles that it selects. */
+async function aggregate(role: StoredObject, roles: readonly Role[]): Promise<unknown[]> {
   const rules: unknown[] = [];
   const known = new JsonSet();
-  const untaken = new Set(roles.filter((other) => other.metadata.name !== role.metadata.name));
-  for (const spec of objectsIn(objectIn(role, "aggregationRule"), "clusterRoleSelectors")) {
-    const selector = labelSelectorFrom(spec as LabelSelectorSpec);
-    for (const other of untaken) {
-      if (!selector.matches(other.metadata.labels)) continue;
-      untaken.delete(other);
-      for (const rule of listIn(other, "rules")) if (known.add(rule)) rules.push(rule);
+  const taken = new Set([role.name]);
+  for await (const selector of timeSliced(selectorsOf(role))) {
+    const selected = roles.filter(
+      ({ object, labels }) => selector.matches(labels) && !taken.has(object.name),
+    );
+    selected.sort((a, b) => (a.object.name < b.object.name ? -1 : 1));
+    for await (const { object } of timeSliced(selected)) {
+      taken.add(object.name);
+      for (const rule of listIn(object.decodeSparsely(), "rules")) if (known.add(rule)) rules.push(rule);
     }
   }
   return rules;
 }
 
-/** In any order: roles that aggregate each other would swap theirs in every pass. */
+/** In any order: roles that aggregate each other would swap theirs in every sync. */
 function hasSameRules(rules: readonly unknown[], wanted: readonly unknown[]): boolean {
   const known = new JsonSet();
   return (
@@ -43,51 +59,94 @@ function hasSameRules(rules: readonly unknown[], wanted: readonly unknown[]): bo
   );
 }
 
-/** Watches all ClusterRoles and writes those whose aggregated rules changed. */
+/**
+ * Watches all ClusterRoles. A change syncs only the roles that select the changed one, before or after:
+ * Rancher and OLM create thousands of roles, and hundreds that aggregate.
+ */
 export class RoleAggregation implements Controller {
   readonly name = "clusterrole-aggregation-controller";
   readonly #context: ControllerContext;
-  readonly #roles: ResourceStore;
-  #pass: OnePass | undefined;
+  readonly #store: ResourceStore;
+  /** Both by the informer's key. */
+  readonly #roles = new Map<string, Role>();
+  readonly #aggregating = new Map<string, readonly LabelSelector[]>();
+  #informer: IndexInformer | undefined;
+  #queue: WorkQueue | undefined;
 
   constructor(context: ControllerContext) {
     this.#context = context;
-    this.#roles = context.stores.store("rbac.authorization.k8s.io", "clusterroles");
+    this.#store = context.stores.store("rbac.authorization.k8s.io", "clusterroles");
   }
 
   start(): void {
-    this.#pass = new OnePass(this.#context, {
-      name: this.name,
-      stores: [this.#roles],
-      pass: () => this.#listSyncs(),
-      failure: "aggregated roles could not be written yet",
+    const { clock, log } = this.#context;
+    this.#queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
+      clock,
+      concurrency: CONCURRENCY,
+      run: (key) => this.#sync(key),
+      failed: (key, why) =>
+        log("warn", "aggregated roles could not be written yet", { name: key.slice(1), why }),
     });
-    this.#pass.start();
+    this.#informer = new IndexInformer(
+      { store: this.#store, clock, log },
+      { set: (key, object) => this.#set(key, object), remove: (key) => this.#remove(key) },
+    );
   }
 
   async stop(): Promise<void> {
-    await this.#pass?.stop();
+    this.#informer?.stop();
+    this.#informer = undefined;
+    this.#roles.clear();
+    this.#aggregating.clear();
+    await this.#queue?.stop();
   }
 
-  async #listSyncs(): Promise<ObjectSyncs> {
-    const { items } = await this.#roles.list({ namespace: "", resourceVersion: "0" });
-    const roles: KubernetesObject[] = [];
-    for await (const item of timeSliced(items)) roles.push(item.decode());
-    roles.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
-    const aggregating = roles.filter((role) => role["aggregationRule"]);
-    return new Map(aggregating.map((role) => [role.metadata.name!, () => this.#sync(role, roles)]));
+  #set(key: string, object: StoredObject): void {
+    this.#remove(key);
+    const role = { object, labels: object.metadataValue("labels") };
+    this.#roles.set(key, role);
+    this.#enqueueSelecting(role);
+    if (!object.valueAt("aggregationRule")) return;
+    this.#queue?.addAfter(key, BURST_MS);
+    try {
+      this.#aggregating.set(key, selectorsOf(object));
+    } catch {
+      // Its sync fails for the same reason, and logs it.
+      this.#aggregating.set(key, []);
+    }
   }
 
-  async #sync(role: KubernetesObject, roles: readonly KubernetesObject[]): Promise<void> {
-    const rules = aggregate(role, roles);
+  #remove(key: string): void {
+    const role = this.#roles.get(key);
+    this.#roles.delete(key);
+    this.#aggregating.delete(key);
+    if (role) this.#enqueueSelecting(role);
+  }
+
+  #enqueueSelecting({ labels }: Role): void {
+    for (const [key, selectors] of this.#aggregating) {
+      if (selectors.some((selector) => selector.matches(labels))) this.#queue?.addAfter(key, BURST_MS);
+    }
+  }
+
+  async #sync(key: string): Promise<undefined> {
+    // Safety: from a part of the roles, it would take permissions away.
+    await this.#informer?.untilCaughtUp();
+    if (!this.#aggregating.has(key)) return;
+    const { object } = this.#roles.get(key)!;
+    const rules = await aggregate(object, [...this.#roles.values()]);
+    const role = object.decodeSparsely();
     if (hasSameRules(listIn(role, "rules"), rules)) return;
-    // Aggregation may be nested: the watch event of this write starts another pass.
-    await changeObject(this.#roles, this.#context.clock, {
+    // Aggregation may be nested: the watch event of this write syncs the roles that select this one.
+    await changeObject(this.#store, this.#context.clock, {
       namespace: "",
-      name: role.metadata.name!,
+      name: object.name,
       uid: role.metadata.uid!,
       manager: this.name,
       change: (current) => {
+        // Safety: a role that has just lost its aggregation rule keeps the rules that its writer gave it.
+        if (!current["aggregationRule"]) return false;
         current["rules"] = rules;
         return true;
       },
