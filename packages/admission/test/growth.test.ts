@@ -94,3 +94,16 @@ test("each of a thousand rules is compared with a few held ones", (t) => {
   t.true(rules.every((rule) => held.covers(rule, 5000)));
   t.false(held.covers(rules[0]!, 10), "beyond the bound nothing counts as held");
 });
+
+test("held rules for other API groups are not indexed", (t) => {
+  const wanted = { ...NO_RIGHTS, verbs: ["get"], apiGroups: ["apps"], resources: ["deployments"] };
+  const other = {
+    ...wanted,
+    apiGroups: ["example.com"],
+    get resources(): string[] {
+      throw new Error("indexed");
+    },
+  };
+  t.deepEqual(missingPermissions([other, { ...wanted, apiGroups: ["batch", "*"] }], [wanted]), []);
+  t.is(missingPermissions([other], [wanted]).length, 1);
+});

@@ -20,7 +20,7 @@ const NONE: readonly string[] = [];
 export function missingPermissions(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): string[] {
   const names = new Map<string, { readonly right: PolicyRule; readonly verbs: string[] }>();
   const others: string[] = [];
-  const own = new HeldRules(held);
+  const own = new HeldRules(relevantTo(wanted, held));
   let rights = 0;
   for (const rule of wanted) {
     if (own.covers(rule, COMPARISONS_MAX)) continue;
@@ -45,6 +45,16 @@ export function missingPermissions(held: readonly PolicyRule[], wanted: readonly
   return all.length <= REPORTED_MAX
     ? all
     : [...all.slice(0, REPORTED_MAX), `and ${all.length - REPORTED_MAX} more`];
+}
+
+/** Indexing a rule costs far more, and a user in many groups holds thousands for other API groups. */
+function relevantTo(wanted: readonly PolicyRule[], held: readonly PolicyRule[]): PolicyRule[] {
+  const groups = new Set(wanted.flatMap(({ apiGroups }) => apiGroups)).add("*");
+  // A role that several bindings give to the user has the same rule objects each time.
+  return [...new Set(held)].filter(
+    ({ apiGroups, nonResourceURLs }) =>
+      nonResourceURLs.length > 0 || apiGroups.some((group) => groups.has(group)),
+  );
 }
 
 function countRights({ verbs, apiGroups, resources, resourceNames, nonResourceURLs }: PolicyRule): number {
