@@ -3,6 +3,7 @@
  * so a few serve all; a full flush makes each piece independent and byte-aligned.
  */
 import { constants, createDeflateRaw, type DeflateRaw } from "node:zlib";
+import { deflateStrategy } from "./deflate-strategy.ts";
 
 const OPTIONS = {
   level: constants.Z_BEST_SPEED,
@@ -12,25 +13,26 @@ const OPTIONS = {
   readableHighWaterMark: 2 ** 30,
 };
 /**
- * A stream finishes one piece in each turn of the event loop, and a busy server has few turns. Bound: the
- * log's syncs queue behind these pieces in the pool, for a few milliseconds at most.
+ * Of each strategy. A stream finishes one piece in each turn of the event loop, and a busy server has few
+ * turns. Bound: the log's syncs queue behind these pieces in the pool, for a few milliseconds at most.
  */
 export const STREAMS_MAX = 16;
 const NOTHING = Buffer.alloc(0);
 
-let streams: DeflateRaw[] = [];
+const streamsByStrategy = new Map<number, DeflateRaw[]>();
 
-function leastBusyStream(): DeflateRaw {
+function leastBusyStream(strategy: number): DeflateRaw {
   // An error reaches the callbacks of all writes, and destroys the stream.
-  streams = streams.filter(({ destroyed }) => !destroyed);
+  const streams = (streamsByStrategy.get(strategy) ?? []).filter(({ destroyed }) => !destroyed);
+  streamsByStrategy.set(strategy, streams);
   if (streams.length < STREAMS_MAX && streams.every(({ writableLength }) => writableLength > 0))
-    streams.push(createDeflateRaw(OPTIONS).on("error", () => {}));
+    streams.push(createDeflateRaw({ ...OPTIONS, strategy }).on("error", () => {}));
   return streams.reduce((least, one) => (one.writableLength < least.writableLength ? one : least));
 }
 
 /** `piece` must not change until this settles. The result shares its memory with other results. */
 export function deflatePiece(piece: Buffer): Promise<Buffer> {
-  const stream = leastBusyStream();
+  const stream = leastBusyStream(deflateStrategy(piece));
   return new Promise((resolve, reject) => {
     stream.write(piece, (error) =>
       error ? reject(error) : resolve(stream.read(stream.readableLength) ?? NOTHING),

@@ -30,6 +30,7 @@ import {
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import { auditList } from "./audit-list.ts";
+import { deflateStrategy } from "./deflate-strategy.ts";
 import { DeflatedItems, type EncodedItems, type Piece } from "./deflated-items.ts";
 import {
   convertedListChunks,
@@ -128,7 +129,8 @@ export class Representation {
   #sendOne(exchange: Exchange, status: number, media: MediaType, body: Buffer): void | Promise<void> {
     const contentType = CONTENT_TYPES[media.encoding];
     if (!this.#takesGzip(exchange, body.length)) return exchange.respond(status, contentType, body);
-    return sendChunks(exchange, status, { contentType, chunks: [body], gzip: true });
+    const gzipStrategy = deflateStrategy(body);
+    return sendChunks(exchange, status, { contentType, chunks: [body], gzip: true, gzipStrategy });
   }
 
   /** Protobuf, or compact JSON for all other encodings. */

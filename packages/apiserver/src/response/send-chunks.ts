@@ -24,6 +24,8 @@ export interface ChunkedBody {
   /** Bytes of all chunks, where known. */
   readonly length?: number;
   readonly gzip: boolean;
+  /** zlib's strategy for `chunks`, if not the default. */
+  readonly gzipStrategy?: number;
   /** The same body as a gzip stream, if there is a cheaper way to it than to compress `chunks`. */
   readonly gzipChunks?: () => Iterable<Chunk>;
 }
@@ -43,7 +45,7 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
   }
   if (body.gzip && body.gzipChunks && canJoinGzip)
     return pump(exchange, { chunks: body.gzipChunks() }, sink, sink);
-  const target = body.gzip ? gzipInto(sink) : sink;
+  const target = body.gzip ? gzipInto(sink, body.gzipStrategy) : sink;
   await pump(exchange, body, target, sink);
 }
 
@@ -84,8 +86,8 @@ async function pump(
 }
 
 /** Compresses as kube-apiserver does: fast rather than small. */
-function gzipInto(sink: ResponseSink): Gzip {
-  const gzip = createGzip({ level: constants.Z_BEST_SPEED });
+function gzipInto(sink: ResponseSink, strategy = constants.Z_DEFAULT_STRATEGY): Gzip {
+  const gzip = createGzip({ level: constants.Z_BEST_SPEED, strategy });
   guardStream(gzip).on("data", (bytes: Buffer) => {
     if (!sink.write(bytes)) gzip.pause();
   });
