@@ -95,7 +95,7 @@ test("each of a thousand rules is compared with a few held ones", (t) => {
   t.false(held.covers(rules[0]!, 10), "beyond the bound nothing counts as held");
 });
 
-test("held rules for other API groups are not indexed", (t) => {
+test("held rules for other API groups are not indexed, nor those of the role that is bound", (t) => {
   const wanted = { ...NO_RIGHTS, verbs: ["get"], apiGroups: ["apps"], resources: ["deployments"] };
   const other = {
     ...wanted,
@@ -106,4 +106,5 @@ test("held rules for other API groups are not indexed", (t) => {
   };
   t.deepEqual(missingPermissions([other, { ...wanted, apiGroups: ["batch", "*"] }], [wanted]), []);
   t.is(missingPermissions([other], [wanted]).length, 1);
+  t.deepEqual(missingPermissions([other], [other]), []);
 });

@@ -20,9 +20,12 @@ const NONE: readonly string[] = [];
 export function missingPermissions(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): string[] {
   const names = new Map<string, { readonly right: PolicyRule; readonly verbs: string[] }>();
   const others: string[] = [];
-  const own = new HeldRules(relevantTo(wanted, held));
+  // The rules of a role that the user is bound to are the same objects, however often it is.
+  const distinct = new Set(held);
+  const unknown = wanted.filter((rule) => !distinct.has(rule));
+  const own = new HeldRules(relevantTo(unknown, [...distinct]));
   let rights = 0;
-  for (const rule of wanted) {
+  for (const rule of unknown) {
     if (own.covers(rule, COMPARISONS_MAX)) continue;
     rights += countRights(rule);
     if (rights > RIGHTS_MAX) return [`{more than ${RIGHTS_MAX} single rights: grant them by several roles}`];
@@ -50,8 +53,7 @@ export function missingPermissions(held: readonly PolicyRule[], wanted: readonly
 /** Indexing a rule costs far more, and a user in many groups holds thousands for other API groups. */
 function relevantTo(wanted: readonly PolicyRule[], held: readonly PolicyRule[]): PolicyRule[] {
   const groups = new Set(wanted.flatMap(({ apiGroups }) => apiGroups)).add("*");
-  // A role that several bindings give to the user has the same rule objects each time.
-  return [...new Set(held)].filter(
+  return held.filter(
     ({ apiGroups, nonResourceURLs }) =>
       nonResourceURLs.length > 0 || apiGroups.some((group) => groups.has(group)),
   );
