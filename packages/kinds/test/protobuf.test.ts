@@ -276,3 +276,23 @@ for (const [gvk, unread] of [
     t.false(objectJson(masked).includes(`"${unread}"`));
   });
 }
+
+test("the row of a stored Secret or ConfigMap counts its keys without decoding their values", (t) => {
+  const metadata = { name: "a", creationTimestamp: "2026-01-01T00:00:00Z" };
+  const data = { first: "YWJj", second: "ZGVm" };
+  const nowMs = Date.parse("2026-01-01T00:05:00Z");
+  const cases = [
+    { kind: "Secret", more: { type: "helm.sh/release.v1" }, row: ["a", "helm.sh/release.v1", 2, "5m"] },
+    { kind: "ConfigMap", more: { binaryData: { third: "Z2hp" } }, row: ["a", 3, "5m"] },
+  ];
+  for (const { kind, more, row } of cases) {
+    const gvk = { group: "", version: "v1", kind };
+    const { printer } = schema.kindOf(gvk);
+    const messages = new StoredMessages(schema, gvk);
+    const message = messages.served(messages.encode({ kind, apiVersion: "v1", metadata, data, ...more }), 7)!;
+    const masked = messages.decodeMasked(message, printer.printedFields!);
+    t.deepEqual(printer.print(masked, nowMs), row);
+    t.false(Object.values(masked["data"]!).some(Boolean));
+    t.deepEqual(messages.decode(message)["data"], data);
+  }
+});

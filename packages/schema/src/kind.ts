@@ -59,6 +59,8 @@ export interface ValueTable {
   readonly goType: string;
   /** A named list that protobuf wraps in a message of its own (`ExtraValue`, `Verbs`): `{ 1: items }`. */
   readonly wrapped?: boolean;
+  /** Of the values of a map under a field mask: the protobuf decoder passes over them. */
+  readonly isSkipped?: boolean;
 }
 
 /** One JSON field of a struct; embedded structs are flattened into their parent. */

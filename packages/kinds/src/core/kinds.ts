@@ -19,7 +19,7 @@ import { type ApiGroup, defineKind } from "../api-group.ts";
 import { validateCoreEvent } from "../events/validation.ts";
 import { nameAndAgeCells } from "../generic/columns.ts";
 import { componentStatusCells } from "./component-status/columns.ts";
-import { configMapCells, secretCells } from "./config/columns.ts";
+import { CONFIG_PRINTED_FIELDS, configMapCells, secretCells } from "./config/columns.ts";
 import { configDefaults } from "./config/defaults.ts";
 import { secretStrategy } from "./config/strategy.ts";
 import {
@@ -90,6 +90,7 @@ export const coreGroup: ApiGroup = {
       validateUpdate: validateConfigMapUpdate,
       columns: "Name/name Data Age",
       cells: configMapCells,
+      printedFields: CONFIG_PRINTED_FIELDS,
     }),
     Endpoints: defineKind<Endpoints>({
       checksNameOnUpdate: true,
@@ -176,6 +177,7 @@ export const coreGroup: ApiGroup = {
       warnings: secretWarnings,
       columns: "Name/name Type Data Age",
       cells: secretCells,
+      printedFields: CONFIG_PRINTED_FIELDS,
     }),
     Service: defineKind<Service>({
       ...serviceStrategy,

@@ -46,7 +46,12 @@ function planOf(mask: FieldMask): Plan {
 function membersOf(mask: FieldMask): readonly Member[] {
   return Object.entries(mask).map(([name, inner]) => {
     const text = objectJson(name);
-    return { name, text, key: Buffer.from(text), inner: inner === true ? undefined : membersOf(inner) };
+    return {
+      name,
+      text,
+      key: Buffer.from(text),
+      inner: typeof inner === "object" ? membersOf(inner) : undefined,
+    };
   });
 }
 

@@ -124,7 +124,7 @@ function readEntry(reader: ForwardReader, elem: ProtoValue, end: number, map: Js
   while (reader.at < until) {
     const tag = reader.unsigned(until);
     if (tag === TAG_1_BYTES) key = reader.string(until);
-    else if (tag === 16 + elem.wire) value = readValue(reader, elem, until, depth);
+    else if (tag === 16 + elem.wire && !elem.isSkipped) value = readValue(reader, elem, until, depth);
     else reader.skip(tag & 7, until);
   }
   setOwn(map, key, value ?? elem.plan.zero());

@@ -10,7 +10,8 @@ export function maskType(
   resolve: Resolve,
 ): { readonly type: TypeTable; readonly resolve: Resolve } {
   const masked = new Map<string, TypeTable>();
-  const maskValue = (value: ValueTable, mask: FieldMask): ValueTable => {
+  const maskValue = (value: ValueTable, mask: FieldMask | "keys"): ValueTable => {
+    if (mask === "keys") return { ...value, elem: { ...value.elem!, isSkipped: true } };
     if (value.elem) return { ...value, elem: maskValue(value.elem, mask) };
     const type = maskStruct(resolve(value.ref!), mask);
     const ref = `${value.ref}#${masked.size}`;

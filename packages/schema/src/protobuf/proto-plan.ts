@@ -33,6 +33,7 @@ export class ProtoValue {
   readonly code: number;
   readonly elem: ProtoValue | undefined;
   readonly wire: number;
+  readonly isSkipped: boolean;
   readonly #resolve: Resolve;
   #struct: ProtoPlan | undefined;
 
@@ -40,6 +41,7 @@ export class ProtoValue {
     const { code, elem } = plan;
     this.plan = plan;
     this.code = code;
+    this.isSkipped = plan.table.isSkipped === true;
     this.elem = elem && new ProtoValue(elem, resolve);
     this.wire = code === INT || code === BOOL ? VARINT : code === DOUBLE ? FIXED64 : DELIMITED;
     this.#resolve = resolve;

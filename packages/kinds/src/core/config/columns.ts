@@ -2,6 +2,16 @@
 import type { ConfigMap, Secret } from "@quorate/schema/api/core/v1";
 import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
 
+/** What the cells of both read. Values can be a megabyte, as Helm's releases are. */
+export const CONFIG_PRINTED_FIELDS = {
+  kind: true,
+  apiVersion: true,
+  metadata: { name: true, creationTimestamp: true },
+  type: true,
+  data: "keys",
+  binaryData: "keys",
+} as const;
+
 /** The cells of a Secret, in the order of its columns. */
 export const secretCells: CellPrinter<Secret> = (secret, nowMs) => [
   nameOf(secret),
