@@ -28,7 +28,9 @@ export class AesCbcTransformer implements Transformer {
     }
     const cipher = createDecipheriv(this.#algorithm, this.#key, ciphertext.subarray(0, BLOCK_BYTES));
     cipher.setAutoPadding(false);
-    const padded = Buffer.concat([cipher.update(body), cipher.final()]);
+    // Without padding, whole blocks leave nothing for `final`.
+    const padded = cipher.update(body);
+    cipher.final();
     return { value: padded.subarray(0, padded.length - paddingOf(padded)), isStale: false };
   }
 }

@@ -71,6 +71,24 @@ test("the JSON of a stored message escapes any byte at any place, and may outgro
   }
 });
 
+test("large objects share the buffer of their JSON, and encoded ones share nothing", (t) => {
+  const messages = new StoredMessages(schema, { group: "", version: "v1", kind: "Secret" });
+  const secrets = [1_000_000, 100_000, 900_000].map((bytes, i) => ({
+    kind: "Secret",
+    apiVersion: "v1",
+    metadata: { name: "a", resourceVersion: "1" },
+    data: { release: Buffer.alloc(bytes, i).toString("base64") },
+  }));
+  const buffers = secrets
+    .map((secret) => messages.encode(secret))
+    .map((stored, i) => {
+      const json = messages.peekJson(messages.served(stored, 1)!);
+      t.true(json.toString() === objectJson(secrets[i]));
+      return json.buffer;
+    });
+  t.is(new Set(buffers).size, 1);
+});
+
 test("a stored message gives the JSON, the values and the bytes that decoding it whole does", (t) => {
   const rows = [...readFixture<CodecRow>("codec"), ...readFixture<DecodeRow>("decode")];
   for (const { proto } of rows) {

@@ -194,7 +194,8 @@ function pieceOf(chunks: readonly Buffer[], itemCount: number): Piece {
   const deflated = deflatePiece(bytes).then((result) => {
     giveBlocks([bytes]);
     // Bound: memory of its own, since runs are dropped one by one and any of them would retain a slab.
-    piece.deflated = Buffer.alloc(result.length, result);
+    piece.deflated =
+      result.length === result.buffer.byteLength ? result : Buffer.alloc(result.length, result);
     return piece.deflated;
   });
   // The sender gets the error, unless the client has gone by then.

@@ -5,20 +5,22 @@
  */
 
 const START_BYTES = 16 << 10;
+/** Bound: a grown buffer is kept up to this size. V8 collects its whole heap for each 64 MB of new ones. */
+const SPARE_BYTES_MAX = 4 << 20;
 /** Strings up to this length are copied here, for less than two calls into Node. */
 const SHORT_MAX = 48;
 const TWO_32 = 0x1_0000_0000;
 
-/** The first buffer of the writer that has finished last. */
+/** The buffer of the writer that has finished last. */
 let spare: Buffer | undefined;
 
 /** A buffer that grows to the front. */
 export class BackwardWriter {
   #buffer = spare ?? Buffer.allocUnsafeSlow(START_BYTES);
-  /** First byte in use. */
-  #at = START_BYTES;
   /** Of the buffer, whose own `length` is a call until the code is optimized. */
-  #size = START_BYTES;
+  #size = this.#buffer.length;
+  /** First byte in use. */
+  #at = this.#size;
 
   constructor() {
     spare = undefined;
@@ -33,7 +35,7 @@ export class BackwardWriter {
   finish(): Buffer {
     const bytes = Buffer.allocUnsafe(this.length);
     this.#buffer.copy(bytes, 0, this.#at);
-    if (this.#size === START_BYTES) spare = this.#buffer;
+    if (this.#size <= SPARE_BYTES_MAX) spare = this.#buffer;
     return bytes;
   }
 

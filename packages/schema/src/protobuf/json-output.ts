@@ -16,6 +16,8 @@ const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
 const COLON = 0x3a;
 const SCRATCH_BYTES = 64 << 10;
+/** Bound: a grown buffer is kept up to this size. V8 collects its whole heap for each 64 MB of new ones. */
+const KEPT_BYTES_MAX = 4 << 20;
 /** Room for punctuation, and for the padding of a constant. */
 const SPARE_BYTES = 8;
 /** Longer texts are worth a call into Node. */
@@ -43,6 +45,8 @@ function needsEscape(word: number): boolean {
 }
 
 let scratch: { readonly bytes: Buffer; readonly view: DataView } | undefined;
+/** For the next text that outgrows `scratch`. */
+let kept: Buffer | undefined;
 
 /** The JSON of one message. All share one buffer, so only the newest may be used. */
 export class JsonOutput {
@@ -175,7 +179,10 @@ export class JsonOutput {
   text(text: string): void {
     const { length } = text;
     // A UTF-16 code unit takes at most three bytes.
-    if (this.#at + 3 * length > this.#limit) this.#grow(3 * length);
+    if (this.#at + 3 * length > this.#limit) {
+      const bytes = Buffer.byteLength(text);
+      if (this.#at + bytes > this.#limit) this.#grow(bytes);
+    }
     const out = this.#out;
     const at = this.#at;
     let i = 0;
@@ -205,10 +212,12 @@ export class JsonOutput {
   }
 
   #grow(bytes: number): void {
-    const grown = Buffer.allocUnsafeSlow(2 * (this.#limit + bytes));
+    const needed = this.#at + bytes + SPARE_BYTES;
+    const grown = kept && kept.length >= needed ? kept : Buffer.allocUnsafeSlow(2 * needed);
     this.#out.copy(grown, 0, 0, this.#at);
     this.#out = grown;
     this.#view = dataViewOf(grown);
     this.#limit = grown.length - SPARE_BYTES;
+    if (grown.length <= KEPT_BYTES_MAX) kept = grown;
   }
 }
