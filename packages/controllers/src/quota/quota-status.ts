@@ -110,12 +110,19 @@ export class QuotaStatus implements Controller {
   }
 
   #stopUnusedInformers(): void {
-    const quotas = [...this.#quotas.values()].flatMap((byName) => [...byName.values()]);
     for (const [resource, informer] of this.#informers) {
-      if (quotas.some(({ counted }) => counted.has(resource))) continue;
+      if (this.#isCounted(resource)) continue;
       informer.stop();
       this.#informers.delete(resource);
     }
+  }
+
+  /** Mostly ends at the first of thousands of quotas, since tenants' quotas are alike. */
+  #isCounted(resource: string): boolean {
+    for (const quotas of this.#quotas.values()) {
+      for (const { counted } of quotas.values()) if (counted.has(resource)) return true;
+    }
+    return false;
   }
 
   #watch(resource: ResourceTable): ObjectInformer {
