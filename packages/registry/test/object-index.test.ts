@@ -69,8 +69,8 @@ test(`a value read from bytes is that of the decoded object (seed ${SEED})`, (t)
   );
 });
 
-function pruned(given: unknown, mask: FieldMask | true, isItem = false): unknown {
-  if (mask === true || typeof given !== "object" || given === null) return given;
+function pruned(given: unknown, mask: FieldMask[string], isItem = false): unknown {
+  if (typeof mask !== "object" || typeof given !== "object" || given === null) return given;
   if (Array.isArray(given)) return isItem ? given : given.map((item) => pruned(item, mask, true));
   const kept = Object.entries(given).filter(([name]) => Object.hasOwn(mask, name));
   return Object.fromEntries(kept.map(([name, inner]) => [name, pruned(inner, mask[name]!)]));
