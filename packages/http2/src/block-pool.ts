@@ -14,10 +14,13 @@ export const WRITE_BYTES_MAX = 1152 * 1024;
 const SIZES = [4 * 1024, 32 * 1024, 128 * 1024, BLOCK_BYTES_MAX, WRITE_BYTES_MAX] as const;
 /** Bound: pooled bytes of each size, in this thread. */
 const SPARE_BYTES_MAX = 8 * 1024 * 1024;
+/** Bound: the same for a while. A fan-out on a busy server has the blocks of hundreds of nodes in flight. */
+const BURST = { spareBytesMax: 48 * 1024 * 1024, ms: 10_000 } as const;
 
 const spares: readonly Buffer[][] = SIZES.map(() => []);
 /** Our blocks by their memory, to distinguish them from other buffers. */
 const own = new WeakMap<ArrayBufferLike, Buffer>();
+let trimTimer: NodeJS.Timeout | undefined;
 
 /** The smallest block that holds this many bytes, or one of `bytesMax`. Its content is undefined. */
 export function takeBlock(bytes: number, bytesMax = BLOCK_BYTES_MAX): Buffer {
@@ -46,6 +49,14 @@ export function giveBlocks(blocks: readonly Buffer[]): void {
     const block = own.get(buffer);
     if (block === undefined) continue;
     const spare = spares[SIZES.indexOf(block.length as (typeof SIZES)[number])]!;
-    if ((spare.length + 1) * block.length <= SPARE_BYTES_MAX) spare.push(block);
+    const bytes = (spare.length + 1) * block.length;
+    if (bytes > BURST.spareBytesMax) continue;
+    spare.push(block);
+    if (bytes > SPARE_BYTES_MAX) trimTimer ??= setTimeout(trimSpares, BURST.ms).unref();
   }
+}
+
+function trimSpares(): void {
+  trimTimer = undefined;
+  for (const [size, spare] of spares.entries()) spare.splice(Math.floor(SPARE_BYTES_MAX / SIZES[size]!));
 }

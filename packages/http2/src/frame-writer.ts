@@ -3,7 +3,7 @@ import { BLOCK_BYTES_MAX, giveBlocks, takeBlock, WRITE_BYTES_MAX } from "./block
 import { DEFAULT_FRAME_BYTES_MAX, FLAG, FRAME, FRAME_HEAD_BYTES } from "./frame.ts";
 
 /** A turn that outgrows this gets a large block, so that little is moved. */
-const SMALL_TURN_BYTES = 32 * 1024;
+const SMALL_TURN_BYTES = 128 * 1024;
 
 function writeLength(out: Buffer, at: number, length: number): void {
   out[at] = length >>> 16;
