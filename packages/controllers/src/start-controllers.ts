@@ -3,6 +3,7 @@
  * only while it is the leader.
  */
 
+import { sleepOn } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import { ApiServiceStatus } from "./api-services/api-service-status.ts";
 import { CrdRegistration } from "./api-services/crd-registration.ts";
@@ -163,7 +164,7 @@ export function startControllers(options: ControllersOptions): RunningController
     const services = stores.store("", "services");
     const { namespace, name } = KUBERNETES_SERVICE;
     while (!isStopped && !(await findObject(services, namespace, name, true))) {
-      await new Promise<void>((resolve) => clock.setTimer(BOOTSTRAP_POLL_MS, resolve));
+      await sleepOn(clock, BOOTSTRAP_POLL_MS);
     }
     // Kubelets cache a denial, so the binding is created before this member is ready.
     await binding?.settled();

@@ -2,7 +2,7 @@
  * Webhook token authentication: sends a TokenReview to an external server. The caller caches the responses.
  */
 
-import { type Clock, hasCode, type Log, messageOf } from "@quorate/base";
+import { type Clock, hasCode, type Log, messageOf, sleepOn } from "@quorate/base";
 import { throttledLog } from "@quorate/config";
 import { isTrueIn, objectIn, stringIn, stringsIn } from "@quorate/object";
 import {
@@ -104,7 +104,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
       } catch (error) {
         const pauseMs = retryPauseMs(error, tries);
         if (pauseMs === undefined || this.#clock.now() + pauseMs >= endsAt) throw error;
-        await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve));
+        await sleepOn(this.#clock, pauseMs);
       }
     }
   }

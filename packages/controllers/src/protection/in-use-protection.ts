@@ -5,7 +5,7 @@
  * Deviation: a missing finalizer is not added. Suites written for envtest remove it before they delete.
  */
 
-import { messageOf } from "@quorate/base";
+import { messageOf, sleepOn } from "@quorate/base";
 import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
 import { afterTimeSlice, ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
@@ -122,7 +122,7 @@ export class InUseProtection implements Controller {
   /** Rejects after all objects have had their turn if one has failed; those that did stay due. */
   async #sync(namespace: string): Promise<undefined> {
     if (this.#held.size >= GATHER.fromHeld) {
-      await new Promise<void>((resolve) => this.#context.clock.setTimer(GATHER.ms, resolve));
+      await sleepOn(this.#context.clock, GATHER.ms);
     }
     const names = [...(this.#due.get(namespace) ?? [])];
     this.#due.delete(namespace);

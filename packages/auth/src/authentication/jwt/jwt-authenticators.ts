@@ -2,7 +2,7 @@
  * The set of JWT authenticators, and its reload. A new configuration takes effect once all of its issuers are
  * healthy; until then, or if it is invalid, the previous one stays.
  */
-import { messageOf } from "@quorate/base";
+import { messageOf, sleepOn } from "@quorate/base";
 import { aggregateText } from "@quorate/config";
 import type { Meter } from "@quorate/metrics";
 import { type JsonObject, objectsIn } from "@quorate/object";
@@ -51,7 +51,7 @@ export class JwtAuthenticators implements TokenAuthenticator {
         const problems = [...next.values()].flatMap(({ problem }) => problem ?? []);
         if (problems.length === 0) break;
         if (clock.now() >= lateAt) throw new Error(aggregateText(problems));
-        await new Promise<void>((resolve) => clock.setTimer(LOOK_AGAIN_MS, resolve));
+        await sleepOn(clock, LOOK_AGAIN_MS);
       }
     } catch (error) {
       for (const issuer of next.values()) issuer.close();
