@@ -105,12 +105,14 @@ test.serial("a watch that is ended first sends the events that wait for their wa
 test.serial("on HTTP/2, a large batch is copied into one buffer only if watchers share it", (t) => {
   const frames = Array.from({ length: 80 }, (_, at) => Buffer.alloc(1_000, at));
   const writesFor = (from: number, to: number) => {
-    const waiting = frames.slice(from, to).map((frame) => ({ type: "ADDED", object: { bytes: 1, frame } }));
+    const waiting = [...frames.keys()]
+      .slice(from, to)
+      .map((revision) => ({ revision, object: { bytes: 1 } }));
     const ignore = () => {};
     const next = (into: unknown[], max: number) => into.push(...waiting.splice(0, max));
     const writes: Buffer[] = [];
     const sink = { joinsWrites: true, write: (bytes: Buffer) => writes.push(bytes) > 0, on: ignore };
-    const encode = ({ object }, parts) => void parts.push(object.frame);
+    const encode: FrameEncoder = ({ revision }, parts) => void parts.push(frames[revision]!);
     const observer = { sent: ignore, caughtUp: ignore, closed: ignore, failed: ignore };
     new WatchWriter({ next, onReady: ignore } as never, sink as never, encode, observer).start();
     t.deepEqual(Buffer.concat(writes), Buffer.concat(frames.slice(from, to)));

@@ -20,7 +20,7 @@ const BURST = { spareBytesMax: 48 * 1024 * 1024, ms: 10_000 } as const;
 const spares: readonly Buffer[][] = SIZES.map(() => []);
 /** Our blocks by their memory, to distinguish them from other buffers. */
 const own = new WeakMap<ArrayBufferLike, Buffer>();
-let trimTimer: NodeJS.Timeout | undefined;
+let isTrimDue = false;
 
 /** The smallest block that holds this many bytes, or one of `bytesMax`. Its content is undefined. */
 export function takeBlock(bytes: number, bytesMax = BLOCK_BYTES_MAX): Buffer {
@@ -52,11 +52,13 @@ export function giveBlocks(blocks: readonly Buffer[]): void {
     const bytes = (spare.length + 1) * block.length;
     if (bytes > BURST.spareBytesMax) continue;
     spare.push(block);
-    if (bytes > SPARE_BYTES_MAX) trimTimer ??= setTimeout(trimSpares, BURST.ms).unref();
+    if (bytes <= SPARE_BYTES_MAX || isTrimDue) continue;
+    isTrimDue = true;
+    setTimeout(trimSpares, BURST.ms).unref();
   }
 }
 
 function trimSpares(): void {
-  trimTimer = undefined;
+  isTrimDue = false;
   for (const [size, spare] of spares.entries()) spare.splice(Math.floor(SPARE_BYTES_MAX / SIZES[size]!));
 }

@@ -105,7 +105,7 @@ test("a turn wakes 512 cheap watchers, but only 16 that have much to send", asyn
   }
 });
 
-test("on a busy server a turn wakes for an eighth of the time that other work took, 4 ms at most", async (t) => {
+test("a turn wakes for an eighth of the time that other work took, 4 ms at most", async (t) => {
   const clock = new ManualClock();
   const list = new WakeList(clock);
   const all = Array.from({ length: 1_000 }, () => watcher(list, clock, 1 / 32));
