@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { ManualClock } from "@quorate/base";
 import { keysAtWork } from "@quorate/client/work-queue";
 import { type JsonObject, type KubernetesObject, type ObjectMeta, objectsIn } from "@quorate/object";
 import { pullInformers } from "@quorate/registry";
@@ -14,7 +15,8 @@ const BY_BINDER = { annotations: { "pv.kubernetes.io/bind-completed": "yes" } };
 
 async function setUp(t: ExecutionContext) {
   const plane = await controlPlane(t);
-  const protection = claimProtection(plane);
+  const clock = new ManualClock();
+  const protection = claimProtection({ ...plane, clock });
   protection.start();
   t.teardown(() => protection.stop());
   const setStatus = (resource: string, name: string, status: JsonObject) =>
@@ -26,6 +28,7 @@ async function setUp(t: ExecutionContext) {
       },
     });
   return {
+    clock,
     setStatus,
     createClaim: async (name: string, more: ObjectMeta, status: JsonObject = { phase: "Bound" }) => {
       const metadata = { name, namespace, ...more };
@@ -51,7 +54,7 @@ async function setUp(t: ExecutionContext) {
     /** A claim's conditions once the controller has nothing left to do. */
     conditionsOf: async (name: string) => {
       await plane.stores.latest();
-      while (pullInformers(plane.clock).length > 0 || keysAtWork(plane.clock).length > 0) await nextTurn();
+      while (pullInformers(clock).length > 0 || keysAtWork(clock).length > 0) await nextTurn();
       const claim = await plane.find("", CLAIMS, namespace, name);
       return objectsIn(claim?.status, "conditions").map((one) => `${one.type}=${one.status} ${one.reason}`);
     },
@@ -85,6 +88,17 @@ test("a pod that is being deleted uses its claim while a container runs", async 
   t.deepEqual(await conditionsOf("data"), USED);
   await setState({ terminated: { exitCode: 0 } });
   t.deepEqual(await conditionsOf("data"), UNUSED);
+});
+
+test("the changes of a large namespace gather before its pods are read again", async (t) => {
+  const { clock, createClaim, createPod, conditionsOf } = await setUp(t);
+  await Promise.all(Array.from({ length: 1_100 }, (_, at) => createPod(`pod-${at}`, { emptyDir: {} })));
+  await createClaim("data", BY_BINDER);
+  t.deepEqual(await conditionsOf("data"), UNUSED);
+  await createPod("user", DATA);
+  t.deepEqual(await conditionsOf("data"), UNUSED);
+  clock.advance(111);
+  t.deepEqual(await conditionsOf("data"), USED);
 });
 
 test("an ephemeral volume uses only its pod's own claim", async (t) => {

@@ -29,6 +29,8 @@ const NOT_IN_USE = {
 const CONTAINER_STATUSES = ["initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses"];
 /** Namespaces at a time. */
 const CONCURRENCY = 5;
+/** Bound: a sync visits all pods and claims of its namespace, so the changes of a large one gather first. */
+const GATHER = { fromObjects: 500, msPerObject: 0.1, msMax: 5_000 } as const;
 
 /** Part of persistentvolumeclaim-protection-controller. */
 export class UnusedCondition implements Controller {
@@ -38,6 +40,8 @@ export class UnusedCondition implements Controller {
   readonly #pods: ResourceStore;
   /** The claims that get the condition, by namespace and name. Pods of other namespaces are not read. */
   readonly #tracked = new Map<string, Map<string, StoredObject>>();
+  /** How many objects the last sync of each of these namespaces visited. */
+  readonly #sizes = new Map<string, number>();
   #informers: readonly ObjectInformer[] = [];
   #queue: WorkQueue | undefined;
 
@@ -65,7 +69,9 @@ export class UnusedCondition implements Controller {
           if (!isTracked(claim)) return this.#forget(claim);
           const { namespace, name } = claim;
           this.#tracked.set(namespace, (this.#tracked.get(namespace) ?? new Map()).set(name, claim));
-          queue.add(namespace);
+          // A cluster without such claims is spared one more watcher of all pods.
+          pods.start();
+          this.#enqueue(namespace);
         },
         gone: (claim) => this.#forget(claim),
         restarted: () => this.#tracked.clear(),
@@ -73,18 +79,19 @@ export class UnusedCondition implements Controller {
     );
     const changed = (pod: StoredObject, previous?: StoredObject) => {
       if (!this.#tracked.has(pod.namespace)) return;
-      if (!jsonEqual(activeClaimsOf(pod), previous ? activeClaimsOf(previous) : [])) queue.add(pod.namespace);
+      const before = previous ? activeClaimsOf(previous) : [];
+      if (!jsonEqual(activeClaimsOf(pod), before)) this.#enqueue(pod.namespace);
     };
     const restarted = () => {
       for (const namespace of this.#tracked.keys()) queue.add(namespace);
     };
     const gone = (pod: StoredObject) => {
       // Its last state may be a terminated one that was not delivered before.
-      if (this.#tracked.has(pod.namespace) && claimsNamedBy(pod).length > 0) queue.add(pod.namespace);
+      if (this.#tracked.has(pod.namespace) && claimsNamedBy(pod).length > 0) this.#enqueue(pod.namespace);
     };
     const pods = new ObjectInformer({ store: this.#pods, clock, log }, { seen: changed, gone, restarted });
     this.#informers = [claims, pods];
-    for (const informer of this.#informers) informer.start();
+    claims.start();
   }
 
   async stop(): Promise<void> {
@@ -93,11 +100,20 @@ export class UnusedCondition implements Controller {
     this.#queue = undefined;
     await queue?.stop();
     this.#tracked.clear();
+    this.#sizes.clear();
+  }
+
+  #enqueue(namespace: string): void {
+    const size = this.#sizes.get(namespace) ?? 0;
+    if (size < GATHER.fromObjects) this.#queue?.add(namespace);
+    else this.#queue?.addAfter(namespace, Math.min(size * GATHER.msPerObject, GATHER.msMax));
   }
 
   #forget({ namespace, name }: StoredObject): void {
     const claims = this.#tracked.get(namespace);
-    if (claims?.delete(name) && claims.size === 0) this.#tracked.delete(namespace);
+    if (!claims?.delete(name) || claims.size > 0) return;
+    this.#tracked.delete(namespace);
+    this.#sizes.delete(namespace);
   }
 
   /** Rejects after all claims have had their turn if one has failed. */
@@ -121,7 +137,9 @@ export class UnusedCondition implements Controller {
 
   async #findUsed(namespace: string, claims: ReadonlyMap<string, StoredObject>): Promise<Set<string>> {
     const used = new Set<string>();
-    for await (const pod of timeSliced((await this.#pods.list({ namespace })).items)) {
+    const { items } = await this.#pods.list({ namespace });
+    if (this.#tracked.has(namespace)) this.#sizes.set(namespace, items.length + claims.size);
+    for await (const pod of timeSliced(items)) {
       for (const { name, isEphemeral } of activeClaimsOf(pod)) {
         const claim = claims.get(name);
         if (claim && (!isEphemeral || isClaimOf(pod, claim.metadataValue("ownerReferences")))) used.add(name);
