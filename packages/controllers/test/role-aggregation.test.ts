@@ -63,6 +63,32 @@ test("roles that aggregate each other come to rest", async (t) => {
   t.is(await plane.kv.barrier(), revision);
 });
 
+for (const names of ["ab", "abc"]) {
+  test(`a cycle of ${names.length} roles does not pass its members' own rules around`, async (t) => {
+    const plane = await controlPlane(t);
+    const create = (object: KubernetesObject) => plane.create(GROUP, "clusterroles", object);
+    for (const [at, name] of [...names].entries()) {
+      const next = names[(at + 1) % names.length]!;
+      await create(role(name, { aggregationRule: sumOf(next), rules: [rule(name)] }, { [name]: "true" }));
+    }
+    await create(role("pods", { rules: [rule("pods")] }, { a: "true" }));
+    await create(role("outside", { aggregationRule: sumOf("b") }));
+    const aggregation = new RoleAggregation(plane);
+    aggregation.start();
+    t.teardown(() => aggregation.stop());
+    const untilAllHave = async (resources: string) => {
+      for (const name of [...names, "outside"]) {
+        const has = (object: KubernetesObject | undefined) =>
+          String(objectsIn(object, "rules").map((one) => one["resources"])) === resources;
+        t.truthy(await plane.until([GROUP, "clusterroles", "", name], has));
+      }
+    };
+    await untilAllHave("pods");
+    await plane.store(GROUP, "clusterroles").delete("", "pods", {}, serverContext(plane.clock, ""));
+    await untilAllHave("");
+  });
+}
+
 test("a role whose write fails or stalls holds up no other, and is retried", async (t) => {
   const plane = await controlPlane(t);
   const create = (object: KubernetesObject) => plane.create(GROUP, "clusterroles", object);

@@ -31,12 +31,12 @@ function selectorsOf(role: StoredObject): LabelSelector[] {
   return specs.map((spec) => labelSelectorFrom(spec as LabelSelectorSpec));
 }
 
-/** The rules that an aggregating role should have. Decodes only the roles that it selects. */
-async function aggregate(role: StoredObject, roles: readonly Role[]): Promise<unknown[]> {
+/** The rules of the roles that the selectors match. Decodes only those. */
+async function aggregate(selectors: readonly LabelSelector[], roles: readonly Role[]): Promise<unknown[]> {
   const rules: unknown[] = [];
   const known = new JsonSet();
-  const taken = new Set([role.name]);
-  for await (const selector of timeSliced(selectorsOf(role))) {
+  const taken = new Set<string>();
+  for await (const selector of timeSliced(selectors)) {
     const selected = roles.filter(
       ({ object, labels }) => selector.matches(labels) && !taken.has(object.name),
     );
@@ -49,7 +49,7 @@ async function aggregate(role: StoredObject, roles: readonly Role[]): Promise<un
   return rules;
 }
 
-/** In any order: roles that aggregate each other would swap theirs in every sync. */
+/** In any order, which has no effect on authorization. */
 function hasSameRules(rules: readonly unknown[], wanted: readonly unknown[]): boolean {
   const known = new JsonSet();
   return (
@@ -130,12 +130,44 @@ export class RoleAggregation implements Controller {
     }
   }
 
+  /**
+   * Deviation: a role in a cycle gets the rules of the plain roles that it reaches. If it copied those of the
+   * cycle's other roles, a rule that only one of them has would be passed around without an end.
+   */
+  #wantedRules(key: string, object: StoredObject): Promise<unknown[]> {
+    const reached = this.#reachedFrom(key);
+    const roles: Role[] = [];
+    const isCyclic = reached.delete(key);
+    for (const [other, role] of this.#roles) {
+      if (other !== key && !(isCyclic && reached.has(other))) roles.push(role);
+    }
+    const nested = isCyclic ? [...reached].flatMap((other) => this.#aggregating.get(other)!) : [];
+    return aggregate([...selectorsOf(object), ...nested], roles);
+  }
+
+  /** The aggregating roles that one selects at any depth; itself only if another of them selects it. */
+  #reachedFrom(key: string): Set<string> {
+    const reached = new Set<string>();
+    const pending = [key];
+    for (const from of pending) {
+      const selectors = this.#aggregating.get(from)!;
+      for (const other of this.#aggregating.keys()) {
+        if (other === from || reached.has(other)) continue;
+        const { labels } = this.#roles.get(other)!;
+        if (!selectors.some((selector) => selector.matches(labels))) continue;
+        reached.add(other);
+        if (other !== key) pending.push(other);
+      }
+    }
+    return reached;
+  }
+
   async #sync(key: string): Promise<undefined> {
     // Safety: from a part of the roles, it would take permissions away.
     await this.#informer?.untilCaughtUp();
     if (!this.#aggregating.has(key)) return;
     const { object } = this.#roles.get(key)!;
-    const rules = await aggregate(object, [...this.#roles.values()]);
+    const rules = await this.#wantedRules(key, object);
     const role = object.decodeSparsely();
     if (hasSameRules(listIn(role, "rules"), rules)) return;
     // Aggregation may be nested: the watch event of this write syncs the roles that select this one.
