@@ -98,8 +98,8 @@ export class ObjectWatcher {
   }
 
   /**
-   * Watches outlive a change of their CRD, unless their version is gone, its defaults differ or it gains a
-   * conversion webhook: those change objects without an event, so the client has to relist.
+   * Watches outlive a change of their CRD, unless their version is gone, its defaults differ or it gains or
+   * loses a conversion webhook: those change objects without an event, so the client has to relist.
    */
   checkCrd(): void {
     if (this.#versioned.size === 0) return;
@@ -213,8 +213,8 @@ export class ObjectWatcher {
 /** The 410 for a watch whose objects may be shown differently now; undefined if they are not. */
 function changeOf(before: KindVersions, now: KindVersions | undefined): StatusError | undefined {
   if (now?.readDefaults() !== before.readDefaults()) return expired("the defaults of the CRD have changed");
-  const gainsWebhook = before.webhook === undefined && now.webhook !== undefined;
-  return gainsWebhook ? expired("the CRD has a conversion webhook now") : undefined;
+  if ((before.webhook === undefined) === (now.webhook === undefined)) return undefined;
+  return expired("the conversion strategy of the CRD has changed");
 }
 
 /** Compat: a bookmark is Go's zero value of its kind. Conversions and printers rely on its structs. */

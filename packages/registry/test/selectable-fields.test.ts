@@ -110,13 +110,16 @@ test("a watch begins with no event for objects that are known not to match", asy
   t.deepEqual(await red.until(4), ["ADDED a@2", "ADDED b@3", "ADDED c@4", "BOOKMARK @4"]);
 });
 
-test("a watch ends with a 410 when its CRD gains a conversion webhook", async (t) => {
+test("a watch ends with a 410 when its CRD gains or loses a conversion webhook", async (t) => {
   const { define } = await open(t);
   const reader = new WatchReader(await define([version("v1")]).watch({ ...RED, allowBookmarks: false }));
   const later = await define([version("v1")], WEBHOOK).watch({ ...RED, allowBookmarks: false });
   t.deepEqual(reader.take(), ["ERROR 410"]);
   define([version("v1")], WEBHOOK);
-  t.deepEqual(new WatchReader(later).take(), []);
+  const laterReader = new WatchReader(later);
+  t.deepEqual(laterReader.take(), []);
+  define([version("v1")]);
+  t.deepEqual(laterReader.take(), ["ERROR 410"]);
 });
 
 test("an object that waits for a conversion webhook is not decoded for each who asks", async (t) => {
