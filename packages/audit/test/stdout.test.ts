@@ -20,6 +20,7 @@ function run(script: string, stdout: number | "pipe"): ChildProcess {
   const args = ["--input-type=module", "--eval", `${PRELUDE}${script}; await backend.close();`];
   return spawn(process.execPath, args, {
     cwd: new URL("..", import.meta.url),
+    env: { ...process.env, UV_THREADPOOL_SIZE: "1" },
     stdio: ["pipe", stdout, "pipe"],
   });
 }
@@ -34,13 +35,20 @@ test("the event of a large list is written to a file while the event loop runs",
   const path = await pathIn(t);
   const file = openSync(path, "w");
   t.teardown(() => closeSync(file));
+  // The pool's only thread reads stdin, so a write in the background can't happen before that is closed.
   const script = `
-    let turns = 0;
-    setImmediate(() => turns++);
-    await backend.write({ head: "[", chunks: [Buffer.from("1,"), Buffer.from("2")], tail: "]" });
-    console.error("turns: " + turns);
+    const { fstatSync, read } = await import("node:fs");
+    read(0, () => {});
+    const written = backend.write({ head: "[", chunks: [Buffer.from("1,"), Buffer.from("2")], tail: "]" });
+    for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
+    console.error("bytes: " + fstatSync(1).size);
+    await written;
     await backend.write("{}")`;
-  t.is(await text(run(script, file).stderr!), "turns: 1\n");
+  const child = run(script, file);
+  t.teardown(() => void child.kill());
+  t.is(String((await once(child.stderr!, "data"))[0]), "bytes: 0\n");
+  child.stdin!.end();
+  await once(child, "exit");
   t.is(await readFile(path, "utf8"), "[1,2]\n{}\n");
 });
 

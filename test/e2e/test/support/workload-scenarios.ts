@@ -313,7 +313,11 @@ export const SCENARIOS: Readonly<Record<string, (s: Stage) => Promise<void>>> = 
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
     await s.create("persistentvolumeclaims", "data", { spec });
     const status = { phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" } };
-    await s.expect(async () => (await s.get("persistentvolumeclaims/data")).status, status);
+    const found = async () => {
+      const claim = await s.get("persistentvolumeclaims/data");
+      return { ...claim.status, conditions: condition(claim, "Unused")?.reason };
+    };
+    await s.expect(found, { ...status, conditions: "PodUsingPVC" });
     await s.expect(readyPods(s), 1);
   },
   "a ReplicationController's pods are counted by a budget and served by a LoadBalancer": async (s) => {
