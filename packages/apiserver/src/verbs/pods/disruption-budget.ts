@@ -12,7 +12,7 @@ import {
   stringIn,
   tooManyRequests,
 } from "@quorate/object";
-import type { ObjectStores, StoredObject } from "@quorate/registry";
+import { type ObjectStores, perRevision } from "@quorate/registry";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { updateStatusAsServer } from "../update-status-as-server.ts";
 import { setCondition } from "./set-condition.ts";
@@ -21,29 +21,21 @@ import { setCondition } from "./set-condition.ts";
 const DISRUPTED_PODS_MAX = 2000;
 const BUDGETS = { group: "policy", resource: "poddisruptionbudgets" };
 
-/** Each eviction tests all budgets of its namespace. */
-const selectors = new WeakMap<StoredObject, LabelSelector>();
+/** Each eviction tests all budgets of its namespace. One with an invalid selector protects nothing. */
+const selectorOf = perRevision((budget): LabelSelector => {
+  const spec = budget.valueAt("spec.selector") as LabelSelectorSpec | undefined;
+  try {
+    return labelSelectorFrom(spec);
+  } catch {
+    return LabelSelector.nothing;
+  }
+});
 
 /** The budgets that select a pod. */
 export async function budgetsOf(stores: ObjectStores, pod: KubernetesObject): Promise<KubernetesObject[]> {
   const namespace = pod.metadata.namespace ?? "";
   const { items } = await stores.store(BUDGETS.group, BUDGETS.resource).list({ namespace });
   return items.filter((item) => selectorOf(item).matches(pod.metadata.labels)).map((item) => item.decode());
-}
-
-/** A budget with an invalid selector protects nothing. */
-function selectorOf(budget: StoredObject): LabelSelector {
-  let selector = selectors.get(budget);
-  if (selector === undefined) {
-    const spec = budget.valueAt("spec.selector") as LabelSelectorSpec | undefined;
-    try {
-      selector = labelSelectorFrom(spec);
-    } catch {
-      selector = LabelSelector.nothing;
-    }
-    selectors.set(budget, selector);
-  }
-  return selector;
 }
 
 /** Whether a pod that is not ready may be evicted without counting as a disruption. */

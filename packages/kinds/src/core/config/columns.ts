@@ -1,12 +1,10 @@
 /** Printer columns of ConfigMaps and Secrets. */
 import type { ConfigMap, Secret } from "@quorate/schema/api/core/v1";
-import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
+import { ageCell, type CellPrinter, NAME_AND_AGE, nameOf } from "../../generic/columns.ts";
 
 /** What the cells of both read. Values can be a megabyte, as Helm's releases are. */
 export const CONFIG_PRINTED_FIELDS = {
-  kind: true,
-  apiVersion: true,
-  metadata: { name: true, creationTimestamp: true },
+  ...NAME_AND_AGE,
   type: true,
   data: "keys",
   binaryData: "keys",
