@@ -1,3 +1,4 @@
+export { addCount } from "./add-count.ts";
 export { BoundedCache } from "./bounded-cache.ts";
 export { BytePool } from "./byte-pool.ts";
 export { compareBytes, dataViewOf, equalBytes, prefixEnd } from "./bytes.ts";

@@ -1,4 +1,5 @@
 /** The cluster IPs or node ports that stored Services hold, whichever server wrote them. */
+import { addCount } from "@quorate/base";
 import type { ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { CachedObject } from "../cache/cached-object.ts";
 import type { EventRing } from "../cache/event-ring.ts";
@@ -80,15 +81,9 @@ export class HeldAllocations<Value> {
     const { onHeld, blockOf } = this.#options;
     for (const value of this.#valuesOf(service.valueAt("spec") as ServiceSpec | undefined)) {
       const { size } = this.#counts;
-      addTo(this.#counts, value, change);
-      if (blockOf && this.#counts.size !== size) addTo(this.#blockCounts, blockOf(value), change);
+      addCount(this.#counts, value, change);
+      if (blockOf && this.#counts.size !== size) addCount(this.#blockCounts, blockOf(value), change);
       if (change > 0) onHeld?.(value);
     }
   }
-}
-
-function addTo<Key>(counts: Map<Key, number>, key: Key, change: number): void {
-  const count = (counts.get(key) ?? 0) + change;
-  if (count > 0) counts.set(key, count);
-  else counts.delete(key);
 }

@@ -7,6 +7,7 @@
  *     persistentvolumes//pv1               -> who reaches the claim
  *     secrets/dev/ceph                     -> who reaches a volume that names it
  */
+import { addCount } from "@quorate/base";
 import type { StoredObject } from "@quorate/registry";
 
 interface Volume {
@@ -96,7 +97,7 @@ export class NodeReferences {
   #countSecrets({ claim, secrets }: Volume, by: number): void {
     for (const secret of secrets) {
       const claims = this.#claimsBySecret.get(secret) ?? new Map<string, number>();
-      count(claims, [claim], by);
+      addCount(claims, claim, by);
       if (claims.size > 0) this.#claimsBySecret.set(secret, claims);
       else this.#claimsBySecret.delete(secret);
     }
@@ -131,9 +132,5 @@ export class NodeReferences {
 }
 
 function count(counts: Map<string, number>, targets: readonly string[], by: number): void {
-  for (const target of targets) {
-    const sum = (counts.get(target) ?? 0) + by;
-    if (sum > 0) counts.set(target, sum);
-    else counts.delete(target);
-  }
+  for (const target of targets) addCount(counts, target, by);
 }
