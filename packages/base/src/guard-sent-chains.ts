@@ -3,15 +3,12 @@
  * takes the CA certificates that the client sent out of the connection and never frees them: 8 KiB for each,
  * up to a MiB for a handshake (nodejs/node#65579).
  */
+import { type KeylogServer, onHandshake } from "./on-handshake.ts";
 
 interface SocketInside {
   readonly _handle?: { getPeerX509Certificate?: () => unknown } | null;
   getPeerCertificate(): { readonly raw?: unknown } | null;
   prependOnceListener(event: "secure", listener: () => void): unknown;
-}
-
-interface TlsServer {
-  on(event: "keylog", listener: (line: unknown, socket: SocketInside) => void): unknown;
 }
 
 const isPresent = (): boolean => true;
@@ -27,12 +24,6 @@ export function guardSentChain(socket: object, certificate: { readonly raw?: unk
 }
 
 /** For all connections of `server`. */
-export function guardSentChains(server: TlsServer): void {
-  const seen = new WeakSet<SocketInside>();
-  // No other event exposes a connection this early. Its key log line is a secret and is never read.
-  server.on("keylog", (_line, socket) => {
-    if (seen.has(socket)) return;
-    seen.add(socket);
-    socket.prependOnceListener("secure", () => guardSentChain(socket, socket.getPeerCertificate()));
-  });
+export function guardSentChains(server: KeylogServer<SocketInside>): void {
+  onHandshake(server, (socket) => () => guardSentChain(socket, socket.getPeerCertificate()));
 }

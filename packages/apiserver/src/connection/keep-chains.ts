@@ -5,18 +5,14 @@
 import type { Server } from "node:https";
 import { TLSSocket } from "node:tls";
 import type { PeerChain } from "@quorate/auth";
-import { guardSentChain } from "@quorate/base";
+import { guardSentChain, onHandshake } from "@quorate/base";
 
 /** For all connections of `server`: `getPeerCertificate` has the whole chain. */
 export function keepChains(server: Server): void {
-  const seen = new WeakSet<TLSSocket>();
-  // No other event exposes a connection this early. Its key log line is a secret and is never read.
-  server.on("keylog", (_line, socket) => {
-    if (seen.has(socket)) return;
-    seen.add(socket);
+  onHandshake(server, (socket: TLSSocket) => {
     // The system's time, as in OpenSSL's verification.
     const handshakeAtMs = Date.now();
-    socket.prependOnceListener("secure", () => {
+    return () => {
       const shown = socket.getPeerCertificate(true) as PeerChain | null;
       if (shown === null) return;
       guardSentChain(socket, shown);
@@ -29,6 +25,6 @@ export function keepChains(server: Server): void {
         if (!isLasting) socket.getPeerCertificate = TLSSocket.prototype.getPeerCertificate;
         return shown;
       };
-    });
+    };
   });
 }
