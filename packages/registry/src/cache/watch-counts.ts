@@ -2,6 +2,7 @@
  * Counts the open watches by scope (everything, a namespace, one object), for the APF cost of a write. All
  * versions of a resource share the counts, as they share its changes.
  */
+import { addCount } from "@quorate/base";
 
 /** The scope of a watch; both absent: everything. */
 export interface WatchedScope {
@@ -15,15 +16,11 @@ export class WatchCounts {
   readonly #counts = new Map<string, number>();
 
   opened(scope: WatchedScope): void {
-    const place = placeOf(scope);
-    this.#counts.set(place, (this.#counts.get(place) ?? 0) + 1);
+    addCount(this.#counts, placeOf(scope), 1);
   }
 
   closed(scope: WatchedScope): void {
-    const place = placeOf(scope);
-    const count = (this.#counts.get(place) ?? 0) - 1;
-    if (count > 0) this.#counts.set(place, count);
-    else this.#counts.delete(place);
+    addCount(this.#counts, placeOf(scope), -1);
   }
 
   /** The number of watches that may see an object; "" if namespace or name is unknown. */
