@@ -9,6 +9,7 @@ import {
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
+  parseTime,
 } from "@quorate/object";
 import type { FieldMask, Printer } from "@quorate/schema";
 import texts from "@quorate/schema/metadata-texts.json" with { type: "json" };
@@ -105,11 +106,13 @@ function cellOf(path: JsonPath, type: string, object: KubernetesObject, nowMs: n
       return typeof value === "boolean" ? value : null;
     default:
       if (typeof value !== "string") return null;
-      return Number.isNaN(Date.parse(value)) ? "<invalid>" : ageOf(value, nowMs);
+      if (value === "" || value === "null") return ageOf(undefined, nowMs);
+      return Number.isNaN(parseTime(value)) ? "<invalid>" : ageOf(value, nowMs);
   }
 }
 
 function textOf(value: JsonValue): string {
+  if (value === null) return "<no value>";
   return typeof value === "object"
     ? goJson(inKeyOrder(value))
     : typeof value === "string"

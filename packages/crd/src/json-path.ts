@@ -30,11 +30,11 @@ interface Step {
 
 /** Bound: values that one step of a path may give. */
 const VALUES_MAX = 10_000;
-const FIELD = /(?:\\.|[^\s.,[\]$@{}\\])+/y;
+const FIELD = /(?:\\.|[^ \t\r\n.,[\]$@{}\\])+/sy;
 const WORD = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[+-]?\d[\d.]*|[\p{L}_][^\s.,[\]$@{}]*/uy;
 const KEY = /^'([^']*)'$/;
 const SLICE = /^(-?\d*)(?:(:)(-?\d*))?(?:(:)(-?\d*))?$/;
-const COMPARISON = /^([^!<>=]+)([!<>=]+)(.+)$/;
+const COMPARISON = /^([^!<>=]+)([!<>=]+)([^\n]+)$/;
 
 /** Reads a path without its braces. Throws CodedError `BadPath`. */
 export function compileJsonPath(text: string): JsonPath {
@@ -44,15 +44,16 @@ export function compileJsonPath(text: string): JsonPath {
     if (field === undefined) break;
     fields.push(field);
   }
-  const follow = (value: JsonValue) => {
-    let values: readonly JsonValue[] = [value];
-    for (const step of steps) {
-      values = step(values);
-      if (values.length === 0) break;
-    }
-    return values;
-  };
-  return Object.assign(follow, { fields });
+  return Object.assign((value: JsonValue) => follow(steps, [value]), { fields });
+}
+
+function follow(steps: readonly Step[], from: readonly JsonValue[]): readonly JsonValue[] {
+  let values = from;
+  for (const step of steps) {
+    values = step(values);
+    if (values.length === 0) break;
+  }
+  return values;
 }
 
 class PathReader {
@@ -125,23 +126,20 @@ class PathReader {
     const inner = this.#text.slice(this.#at + 1, end);
     this.#at = end + 1;
     const parts = inner.split(",").map((part) => this.#bracket(part.trim()));
-    if (parts.length === 1) return parts[0]!;
-    return (values) => parts.flatMap((part) => part(values));
+    if (parts.length === 1 && parts[0]!.length === 1) return parts[0]![0]!;
+    return (values) => parts.flatMap((steps) => follow(steps, values));
   }
 
-  #bracket(text: string): Step {
-    if (text === "*") return allItems;
+  #bracket(text: string): readonly Step[] {
+    if (text === "*") return [allItems];
     const key = KEY.exec(text);
-    if (key !== null) return fieldStep(key[1]!.replaceAll("\\", ""));
+    // Compat: `['a.b']` is `.a.b`; a dot in a name needs its backslash here too.
+    if (key !== null) return new PathReader(`.${key[1]}`).steps();
     const slice = SLICE.exec(text);
     if (slice === null) throw this.#bad(`invalid array index ${text}`);
     const [, first = "", isSlice, last = "", , step = ""] = slice;
-    if (isSlice === undefined) return indexStep(Number(first));
-    return sliceStep(
-      first === "" ? 0 : Number(first),
-      last === "" ? undefined : Number(last),
-      Number(step) || 1,
-    );
+    if (isSlice === undefined) return [indexStep(Number(first))];
+    return [sliceStep(Number(first), last === "" ? undefined : Number(last), Number(step) || 1)];
   }
 
   #filter(): Step {

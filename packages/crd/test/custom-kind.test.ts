@@ -360,3 +360,15 @@ test("a null that is applied as the status of an object without one changes noth
   t.deepEqual(texts(kind.strategy.validateUpdate(next, old, context)), []);
   t.deepEqual(next, old);
 });
+
+test("null and what is no RFC 3339 time are printed as by kube-apiserver", (t) => {
+  const columns = { a: "string", b: "date", c: "date" };
+  const additionalPrinterColumns = Object.entries(columns).map(([name, type]) => ({
+    name,
+    type,
+    jsonPath: `.spec.${name}`,
+  }));
+  const { printer } = kindOf(widgets(object({}), { additionalPrinterColumns }));
+  const one = widget({ a: null, b: "2026-12-18", c: "" }) as unknown as KubernetesObject;
+  t.deepEqual(printer.print(one, 0), ["a", "<no value>", "<invalid>", "<unknown>"]);
+});

@@ -13,7 +13,11 @@ test("JSON paths lead where kubectl's do", (t) => {
   };
   const at = (path: string) => compileJsonPath(path)(value);
   t.deepEqual(at(".a.b\\.c"), [1]);
-  t.deepEqual(at(".a['b.c']"), [1]);
+  t.deepEqual(at(".a['b\\.c']"), [1]);
+  t.deepEqual(at(".a['b.c']"), []);
+  t.deepEqual(at("['a.list'][0].n"), ["x"]);
+  t.deepEqual(at('.a.list[?(@.n!="\u2028")].v'), [1, 2]);
+  t.deepEqual(compileJsonPath(".x\u00a0y")({ "x\u00a0y": 1 }), [1]);
   t.deepEqual(at(".a.list[1].n"), ["y"]);
   t.deepEqual(at(".a.list[-1].n"), ["y"]);
   t.deepEqual(at(".a.list[*].v"), [1, 2]);
