@@ -54,7 +54,12 @@ test("nobody grants more than they have, unless allowed to escalate or bind", as
     const wide = clusterRole("wide", ["delete"], "pods");
     await fixture.add(wide);
     t.is((await rejectionOf(t, () => write(bindingTo("wide", "default")))).code, 403);
-    t.is((await rejectionOf(t, () => write(bindingTo("absent", "default")))).code, 404);
+    t.like(await rejectionOf(t, () => write(bindingTo("absent", "default"))), {
+      code: 404,
+      message: 'rolebindings.rbac.authorization.k8s.io "absent" not found',
+    });
+    const toRole = { ...bindingTo("reader"), roleRef: { ...REF, kind: "Role", name: "reader" } };
+    t.is((await rejectionOf(t, () => write(toRole))).code, 400);
     // The garbage collector's fields are anybody's who may write the role.
     const held = { ...wide, metadata: { ...wide.metadata, finalizers: ["example.com/held"] } };
     await t.notThrowsAsync(() => write(wide, ann, held));

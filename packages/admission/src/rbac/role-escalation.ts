@@ -14,6 +14,7 @@ import {
   type UserInfo,
 } from "@quorate/auth";
 import {
+  badRequest,
   forbiddenAccess,
   goQuote,
   jsonEqual,
@@ -82,9 +83,14 @@ export class RoleEscalation implements AdmissionPlugin {
     const name = stringIn(ref, "name");
     const resource = kind === "Role" ? "roles" : "clusterroles";
     if (await this.#may(user, { verb: "bind", resource, namespace, name })) return;
+    if (kind !== "ClusterRole" && (kind !== "Role" || namespace === "")) {
+      throw badRequest(`unsupported role reference kind: ${goQuote(kind)}`);
+    }
+    if (name === "") throw badRequest("roleRef.name is required");
     await this.#catchUp();
     const rules = this.#rbac.findRoleRules(kind, namespace, name);
-    if (rules === undefined) throw notFound({ group: GROUP, resource: kind.toLowerCase() }, name);
+    // Compat: kube-apiserver names the role, but as a resource of the binding's type.
+    if (rules === undefined) throw notFound(request.resource, name);
     this.#requireHeld(request, rules);
   }
 
