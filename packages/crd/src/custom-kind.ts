@@ -27,6 +27,7 @@ import { CustomStrategy } from "./custom-strategy.ts";
 import { describeDefaults } from "./describe-defaults.ts";
 import { fillDefaults } from "./fill-defaults.ts";
 import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
+import { prunesMore } from "./prunes-more.ts";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
 import { SchemaNode } from "./schema-node.ts";
 import type { SchemaProps } from "./schema-props.ts";
@@ -206,6 +207,15 @@ export class CustomKind implements Kind, KindVersions {
     const names = new Set([this.version, this.crd.storageVersion]);
     const texts = Array.from(names, (name) => describeDefaults(schemaOf(this.crd.readVersion(name))));
     return [...new Set(texts)].join("\n");
+  }
+
+  prunesMoreThan(before: KindVersions): boolean {
+    const earlier = before as CustomKind;
+    if (earlier.crd.preservesUnknown && !this.crd.preservesUnknown) return true;
+    const names = new Set([this.version, earlier.crd.storageVersion]);
+    return [...names].some((name) =>
+      prunesMore(this.crd.findKind(name)?.node, earlier.crd.findKind(name)?.node),
+    );
   }
 
   /** The schema as currently stored in the CRD, with descriptions; not cached. */

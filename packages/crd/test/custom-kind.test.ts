@@ -372,3 +372,28 @@ test("null and what is no RFC 3339 time are printed as by kube-apiserver", (t) =
   const one = widget({ a: null, b: "2026-12-18", c: "" }) as unknown as KubernetesObject;
   t.deepEqual(printer.print(one, 0), ["a", "<no value>", "<invalid>", "<unknown>"]);
 });
+
+test("a schema prunes more if it loses a field, a null or unknown fields, at any depth", (t) => {
+  const prunesMore = (before: JsonObject, now: JsonObject) =>
+    kindOf(widgets(now)).versions!.prunesMoreThan(kindOf(widgets(before)).versions!);
+  const text = { type: "string" };
+  const free = { "x-kubernetes-preserve-unknown-fields": true };
+  const [one, two] = [object({ a: text }), object({ a: text, b: text })];
+  const narrowings: [JsonObject, JsonObject][] = [
+    [two, one],
+    [{ ...text, nullable: true }, text],
+    [object({ a: text }, free), one],
+    [object({}, free), object({ a: one }, free)],
+    [
+      { type: "array", items: two },
+      { type: "array", items: one },
+    ],
+    [
+      { type: "object", additionalProperties: two },
+      { type: "object", additionalProperties: one },
+    ],
+  ];
+  for (const [wide, narrow] of narrowings) {
+    t.deepEqual([prunesMore(wide, narrow), prunesMore(narrow, wide)], [true, false], JSON.stringify(wide));
+  }
+});

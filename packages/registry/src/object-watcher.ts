@@ -98,15 +98,17 @@ export class ObjectWatcher {
   }
 
   /**
-   * Watches outlive a change of their CRD, unless their version is gone, its defaults differ or it gains or
-   * loses a conversion webhook: those change objects without an event, so the client has to relist.
+   * Watches outlive a change of their CRD, unless their version is gone, its defaults differ, it prunes more
+   * or it gains or loses a conversion webhook: those change objects without an event, so the client has to
+   * relist.
    */
   checkCrd(): void {
     if (this.#versioned.size === 0) return;
     const { group, version, resource } = this.#resource;
     const now = this.#schema.findResource(group, version, resource);
     if (now === this.#compatible) return;
-    const error = now ? changeOf(this.#kind.versions!, now.customKind?.versions) : resourceNotFound();
+    const before = this.#compatible.customKind!.versions!;
+    const error = now ? changeOf(before, now.customKind?.versions) : resourceNotFound();
     if (error === undefined) {
       this.#compatible = now!;
       return;
@@ -213,6 +215,7 @@ export class ObjectWatcher {
 /** The 410 for a watch whose objects may be shown differently now; undefined if they are not. */
 function changeOf(before: KindVersions, now: KindVersions | undefined): StatusError | undefined {
   if (now?.readDefaults() !== before.readDefaults()) return expired("the defaults of the CRD have changed");
+  if (now.prunesMoreThan(before)) return expired("the schema of the CRD prunes fields that it kept before");
   if ((before.webhook === undefined) === (now.webhook === undefined)) return undefined;
   return expired("the conversion strategy of the CRD has changed");
 }

@@ -317,6 +317,20 @@ test("a CRD that changes shows old objects as it says now, and new defaults end 
   t.is((await reader.until(2)).at(-1), "ERROR 410", "no event tells of the new default");
 });
 
+test("a watch ends once its CRD prunes a field, also one that was added while it ran", async (t) => {
+  const having = (spec: JsonObject) => definition([version("v1", spec, true)]);
+  const { dials, change, stores } = await open(t, having({ a: text() }));
+  const reader = new WatchReader(await dials("v1").watch({ namespace: "", allowBookmarks: false }));
+  await change(having({ a: text(), b: text() }));
+  await stores.latest();
+  const { revision } = await dials("v1").create(dial("v1", "x", { b: "2" }), context("ns"));
+  t.deepEqual(await reader.until(1), [`ADDED x@${revision}`]);
+  await change(having({ a: text() }));
+  await stores.latest();
+  await dials("v1").create(dial("v1", "y", {}), context("ns"));
+  t.is((await reader.until(2)).at(-1), "ERROR 410", "no event tells that x has lost b");
+});
+
 test("a field of another version, as admission may add it, is not stored", async (t) => {
   const versions = [version("v1", { a: text() }, true), version("v2", { b: text() })];
   const { dials } = await open(t, definition(versions));

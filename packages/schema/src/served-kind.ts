@@ -118,4 +118,6 @@ export interface KindVersions {
   mayDefault(field: string): boolean;
   /** The defaults of this version and the storage version, as text for comparing. */
   readDefaults(): string;
+  /** Whether reading may prune a field that `before`, this version of an earlier state of the CRD, shows. */
+  prunesMoreThan(before: KindVersions): boolean;
 }
