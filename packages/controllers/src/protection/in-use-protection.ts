@@ -18,10 +18,11 @@ export interface InUseProtectionOptions {
   readonly group: string;
   readonly resource: string;
   readonly finalizer: string;
-  /** Reads the users as of now; the result tells whether an object of this namespace is in use. */
+  /** Reads the users as of now; the result tells whether one of the named objects is in use. */
   readonly findUses: (
     context: ControllerContext,
     namespace: string,
+    names: ReadonlySet<string>,
   ) => Promise<(object: KubernetesObject) => boolean>;
   /** Core resources whose deletion or change may end a use. */
   readonly users: readonly string[];
@@ -154,7 +155,7 @@ export class InUseProtection implements Controller {
     let uses: ReturnType<typeof findUses> | undefined;
     await forEach([...terminating.keys()], async (name) => {
       const object = terminating.get(name)!;
-      uses ??= findUses(this.#context, namespace);
+      uses ??= findUses(this.#context, namespace, new Set(terminating.keys()));
       if (!(await uses)(object)) await this.#release(namespace, name, object.metadata.uid);
     });
     if (failure) throw new Error(failure);

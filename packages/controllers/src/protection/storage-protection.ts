@@ -1,22 +1,27 @@
 /** Storage object in use protection for PVCs, PVs and VolumeAttributesClasses. */
 import { type ObjectMeta, stringIn } from "@quorate/object";
-import { perRevision, type StoredObject, timeSliced } from "@quorate/registry";
+import { afterTimeSlice, perRevision, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { InUseProtection } from "./in-use-protection.ts";
 import { claimsNamedBy, isClaimOf } from "./pod-claims.ts";
 import { UnusedCondition } from "./unused-condition.ts";
 
-/** The objects of a core resource, by each name that they use. */
+/** The objects of a core resource, by each of the `wanted` names that they use. */
 async function indexUsers(
   { stores }: ControllerContext,
   resource: string,
   namespace: string,
+  wanted: ReadonlySet<string>,
   namesOf: (user: StoredObject) => readonly string[],
 ): Promise<ReadonlyMap<string, readonly StoredObject[]>> {
   const users = new Map<string, StoredObject[]>();
   const { items } = await stores.store("", resource).list({ namespace });
-  for await (const item of timeSliced(items)) {
+  // Not `timeSliced`: its promises would cost more than the look at each pod, at every deletion of a claim.
+  for (const item of items) {
+    const pause = afterTimeSlice();
+    if (pause) await pause;
     for (const name of namesOf(item)) {
+      if (!wanted.has(name)) continue;
       const known = users.get(name);
       if (known) known.push(item);
       else users.set(name, [item]);
@@ -27,6 +32,10 @@ async function indexUsers(
 
 /** Unscheduled pods do not hold up a claim's deletion. */
 const claimsOf = perRevision((pod) => (pod.valueAt("spec.nodeName") ? claimsNamedBy(pod) : []));
+
+function claimNamesOf(pod: StoredObject): string[] {
+  return claimsOf(pod).map(({ name }) => name);
+}
 
 function usesClaim(pod: StoredObject, claim: ObjectMeta): boolean {
   return claimsOf(pod).some(({ name, isEphemeral }) => {
@@ -60,8 +69,8 @@ function claimFinalizer(context: ControllerContext): InUseProtection {
     finalizer: "kubernetes.io/pvc-protection",
     users: ["pods"],
     keysUsedBy: (pod) => claimsOf(pod).map(({ name }) => `${pod.namespace}/${name}`),
-    findUses: async (from, namespace) => {
-      const pods = await indexUsers(from, "pods", namespace, (pod) => claimsOf(pod).map(({ name }) => name));
+    findUses: async (from, namespace, names) => {
+      const pods = await indexUsers(from, "pods", namespace, names, claimNamesOf);
       return ({ metadata }) => pods.get(metadata.name!)?.some((pod) => usesClaim(pod, metadata)) ?? false;
     },
   });
@@ -99,9 +108,9 @@ export function attributesClassProtection(context: ControllerContext): InUseProt
     finalizer: "kubernetes.io/vac-protection",
     users: ["persistentvolumeclaims", "persistentvolumes"],
     keysUsedBy: (user) => attributesClassesOf(user).map((name) => `/${name}`),
-    findUses: async (from) => {
-      const claims = await indexUsers(from, "persistentvolumeclaims", "", attributesClassesOf);
-      const volumes = await indexUsers(from, "persistentvolumes", "", attributesClassesOf);
+    findUses: async (from, _namespace, names) => {
+      const claims = await indexUsers(from, "persistentvolumeclaims", "", names, attributesClassesOf);
+      const volumes = await indexUsers(from, "persistentvolumes", "", names, attributesClassesOf);
       return ({ metadata }) => claims.has(metadata.name!) || volumes.has(metadata.name!);
     },
   });
