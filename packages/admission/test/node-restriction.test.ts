@@ -62,6 +62,10 @@ test(
     t.regex((await rejectionOf(t, () => write(mirror({}, [])))).message, /owner reference set to itself/);
     const impostor = [{ ...owner, uid: "other" }];
     t.regex((await rejectionOf(t, () => write(mirror({}, impostor)))).message, /UID mismatch/);
+    const projecting = (source: object) =>
+      write(mirror({ volumes: [{ name: "v", projected: { sources: [source] } }] }));
+    await t.notThrowsAsync(() => projecting({ downwardAPI: {} }));
+    t.regex((await rejectionOf(t, () => projecting({}))).message, /unknown source for projected volume "v"/);
     const volumes = [{ name: "v", csi: { driver: "d" } }];
     t.regex(
       (await rejectionOf(t, () => write(mirror({ volumes })))).message,

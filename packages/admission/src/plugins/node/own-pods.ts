@@ -112,7 +112,7 @@ async function admitMirror(
   if (uid !== ownUid) {
     throw deny(request, `node ${node} UID mismatch: expected ${uid} got ${ownUid}`);
   }
-  const reference = apiReferenceOf(pod);
+  const reference = apiReferenceOf(pod, request);
   if (reference === undefined) return;
   throw deny(request, `node "${node}" can not create pods that reference ${reference}`);
 }
@@ -125,8 +125,8 @@ function isNode(owner: JsonObject, node: string): boolean {
   );
 }
 
-/** What the pod would make the node read, in kube-apiserver's words. */
-function apiReferenceOf(pod: KubernetesObject): string | undefined {
+/** What the pod would make the node read, in kube-apiserver's words; a 403 if that is unknown. */
+function apiReferenceOf(pod: KubernetesObject, request: AdmissionRequest): string | undefined {
   const references = referencesOfPod(pod);
   for (const resource of ["serviceaccounts", "secrets", "configmaps"]) {
     if (references.some((reference) => reference.startsWith(`${resource}/`))) return resource;
@@ -138,6 +138,9 @@ function apiReferenceOf(pod: KubernetesObject): string | undefined {
     for (const source of objectsIn(volume["projected"], "sources")) {
       const projection = Object.keys(API_PROJECTIONS).find((name) => hasField(source, name));
       if (projection !== undefined) return API_PROJECTIONS[projection];
+      if (hasField(source, "downwardAPI")) continue;
+      const why = `unknown source for projected volume "${stringIn(volume, "name")}"`;
+      throw deny(request, `error checking mirror pod for API references: ${why}`);
     }
   }
   return undefined;
