@@ -211,6 +211,8 @@ test("flags for diagnostics and limits become settings, and /flagz has their val
     [1000, "api.example.com", undefined],
   );
   t.regex(warnings.join(), /^no audit events are recorded: --audit-log-path needs --audit-policy-file/);
+  await read("--audit-log-path=-", "--api-workers=2");
+  t.regex(warnings.join(), /with --api-workers, audit events above 4 KiB can interleave/);
   await t.throwsAsync(read("--allow-metric-labels=m=1"), { message: /"m" must be like metric,label/ });
 });
 

@@ -21,6 +21,9 @@ export async function readApiServerSettings(
   warn: (text: string) => void,
 ): Promise<MemberOptions["apiServer"]> {
   const { egressSelectorConfigFile: egress, tracingConfigFile: tracing } = flags;
+  if (flags.auditLogPath === "-" && flags.apiWorkers > 1) {
+    warn("with --api-workers, audit events above 4 KiB can interleave if stdout is a pipe: log to a file");
+  }
   return {
     listen: { host: flags.bindAddress, port: flags.securePort },
     externalHost: flags.externalHostname ?? flags.advertiseAddress,
