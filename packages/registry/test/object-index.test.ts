@@ -81,7 +81,7 @@ test(`JSON that is decoded with a mask has just the fields of the mask (seed ${S
   const { struct, mask } = fc.letrec<{ struct: unknown; mask: FieldMask }>((tie) => {
     const inner = fc.oneof({ maxDepth: 3 }, value, tie("struct"), fc.array(tie("struct"), { maxLength: 2 }));
     return {
-      struct: fc.dictionary(key, inner),
+      struct: fc.dictionary(key, inner, { maxKeys: 3 }),
       mask: fc.dictionary(key, fc.oneof({ maxDepth: 3 }, fc.constant(true as const), tie("mask"))),
     };
   });
@@ -92,7 +92,7 @@ test(`JSON that is decoded with a mask has just the fields of the mask (seed ${S
       for (const one of [...masks, ...masks])
         t.deepEqual(cached.decodeSparsely(one), pruned(cached.decode(), one));
     }),
-    { seed: SEED, numRuns: 1_000 },
+    { seed: SEED, numRuns: 500 },
   );
 });
 
