@@ -9,6 +9,9 @@ const FOLDER = ".test-groups";
 const GROUP_FILES_MAX = 12;
 const RUNS_ALONE = /^\/\/ Runs in its own process: /m;
 const RUN_FILES = new URL("run-files.mjs", import.meta.url);
+const USE_BUILD = new URL("use-build.mjs", import.meta.url);
+/** In turbo.json their tests depend on the build. */
+const USES_BUILD = ["@quorate/bench", "@quorate/e2e"];
 
 function writeGroup(projectDir, name, files) {
   const paths = JSON.stringify(files.map((file) => join(projectDir, file)));
@@ -20,7 +23,11 @@ function writeGroup(projectDir, name, files) {
 
 export default function configure({ projectDir }) {
   const read = (file) => readFileSync(join(projectDir, file), "utf8");
-  const { ava } = JSON.parse(read("package.json"));
+  const { name, ava } = JSON.parse(read("package.json"));
+  if (USES_BUILD.includes(name)) {
+    const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} --import=${USE_BUILD}`;
+    return { ...ava, environmentVariables: { NODE_OPTIONS } };
+  }
   if (basename(dirname(projectDir)) !== "packages") return ava;
 
   const files = globSync(ava.files, { cwd: projectDir }).sort();
