@@ -165,6 +165,7 @@ export {
   withRawExtensions,
 } from "./raw-extension.ts";
 export { semanticEqual } from "./semantic-equal.ts";
+export { setCondition } from "./set-condition.ts";
 export { ownField, setOwn } from "./set-own.ts";
 export {
   formatShardSelector,

@@ -1,5 +1,5 @@
 /** The `Available` condition of an APIService, with kube-apiserver's reasons and messages. */
-import { formatTime, type JsonObject, type KubernetesObject, objectsIn } from "@quorate/object";
+import { formatTime, type KubernetesObject, setCondition } from "@quorate/object";
 
 /** The content of the condition. */
 export interface Availability {
@@ -19,14 +19,10 @@ const TYPE = "Available";
 
 /** Updates the status in place; false if unchanged. `lastTransitionTime` changes only with the status. */
 export function setAvailability(apiService: KubernetesObject, wanted: Availability, nowMs: number): boolean {
-  const conditions = objectsIn(apiService.status, "conditions");
-  const at = conditions.findIndex(({ type }) => type === TYPE);
-  const known = conditions[at];
   const { status, reason, message } = wanted;
-  if (known?.status === status && known.reason === reason && known.message === message) return false;
-  const since = known?.status === status ? known.lastTransitionTime : formatTime(nowMs);
-  const condition: JsonObject = { type: TYPE, status, lastTransitionTime: since, reason, message };
-  const others = at < 0 ? [...conditions, condition] : conditions.with(at, condition);
-  apiService.status = { ...apiService.status, conditions: others };
+  const next = { ...apiService.status };
+  if (!setCondition(next, { type: TYPE, status, lastTransitionTime: formatTime(nowMs), reason, message }))
+    return false;
+  apiService.status = next;
   return true;
 }

@@ -2,7 +2,7 @@
  * The five conditions of a terminating namespace, with kube-controller-manager's messages. Lists are sorted,
  * so that a message changes only when its content does.
  */
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, setCondition } from "@quorate/object";
 
 /** The result of one pass over a namespace's content. */
 export interface ContentResult {
@@ -96,9 +96,9 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-/** Updates `conditions` in place; false if unchanged. `now` is RFC 3339. */
+/** Sets the conditions in the status; false if unchanged. `now` is RFC 3339. */
 export function updateNamespaceConditions(
-  conditions: JsonObject[],
+  namespaceStatus: JsonObject,
   found: ContentResult,
   now: string,
 ): boolean {
@@ -107,15 +107,8 @@ export function updateNamespaceConditions(
     const problem = trouble(found);
     const status = problem ? "True" : "False";
     const [reason, message] = problem ?? [okReason, okMessage];
-    const known = conditions.find((condition) => condition["type"] === type);
-    if (!known) {
-      conditions.push({ type, status, lastTransitionTime: now, reason, message });
+    if (setCondition(namespaceStatus, { type, status, lastTransitionTime: now, reason, message }))
       isChanged = true;
-    } else if (known["status"] !== status || known["reason"] !== reason || known["message"] !== message) {
-      if (known["status"] !== status) known["lastTransitionTime"] = now;
-      Object.assign(known, { status, reason, message });
-      isChanged = true;
-    }
   }
   return isChanged;
 }

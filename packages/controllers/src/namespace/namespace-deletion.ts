@@ -8,8 +8,7 @@
  */
 
 import { WorkQueue } from "@quorate/client/work-queue";
-import type { JsonObject } from "@quorate/object";
-import { formatTime, type KubernetesObject, listIn, stringsIn } from "@quorate/object";
+import { formatTime, type KubernetesObject, stringsIn } from "@quorate/object";
 import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import type { RemoteServers } from "../remote-servers.ts";
@@ -119,11 +118,11 @@ export class NamespaceDeletion implements Controller {
       subresource: "status",
       manager: this.name,
       change: (current) => {
-        const conditions = [...(listIn(current.status, "conditions") as JsonObject[])];
-        const isChanged = updateNamespaceConditions(conditions, result, formatTime(clock.wallMs()));
+        const status = { ...current.status, phase: "Terminating" };
+        const isChanged = updateNamespaceConditions(status, result, formatTime(clock.wallMs()));
         const isTerminating = current.status?.["phase"] === "Terminating";
         if (!isChanged && isTerminating) return false;
-        current.status = { ...current.status, phase: "Terminating", conditions };
+        current.status = status;
         return true;
       },
     });

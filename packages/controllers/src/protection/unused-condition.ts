@@ -6,7 +6,7 @@
  */
 import { messageOf } from "@quorate/base";
 import { WorkQueue } from "@quorate/client/work-queue";
-import { formatTime, type JsonObject, jsonEqual, objectIn, objectsIn } from "@quorate/object";
+import { formatTime, type JsonObject, jsonEqual, objectIn, objectsIn, setCondition } from "@quorate/object";
 import {
   ObjectInformer,
   perRevision,
@@ -157,12 +157,11 @@ export class UnusedCondition implements Controller {
       subresource: "status",
       manager: this.name,
       change: (current) => {
-        const conditions = [...objectsIn(current.status, "conditions")];
-        const at = conditions.findIndex(({ type }) => type === UNUSED);
-        if (conditions[at]?.status === wanted.status) return false;
+        const known = objectsIn(current.status, "conditions").find(({ type }) => type === UNUSED);
+        if (known?.status === wanted.status) return false;
         const times = { lastProbeTime: null, lastTransitionTime: formatTime(clock.wallMs()) };
-        conditions[at < 0 ? conditions.length : at] = { type: UNUSED, ...wanted, ...times };
-        current.status = { ...current.status, conditions };
+        current.status = { ...current.status };
+        setCondition(current.status, { type: UNUSED, ...wanted, ...times });
         return true;
       },
     });

@@ -9,13 +9,13 @@ import {
   numberIn,
   objectIn,
   objectsIn,
+  setCondition,
   stringIn,
   tooManyRequests,
 } from "@quorate/object";
 import { type ObjectStores, perRevision } from "@quorate/registry";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { updateStatusAsServer } from "../update-status-as-server.ts";
-import { setCondition } from "./set-condition.ts";
 
 /** Bound: evicted pods that a budget's controller has not confirmed yet. */
 const DISRUPTED_PODS_MAX = 2000;

@@ -1,6 +1,5 @@
 /** Sets a condition in a pod's status: its time changes only where its status does. */
-import { formatTime, type JsonObject } from "@quorate/object";
-import { setCondition } from "./set-condition.ts";
+import { formatTime, type JsonObject, setCondition } from "@quorate/object";
 
 /** A condition to be set; its times are filled in. */
 export interface PodCondition {
