@@ -26,7 +26,12 @@ function tag(writer: BackwardWriter, field: number, wire: number): void {
 export function nested(writer: BackwardWriter, field: number, write: () => void): void {
   const before = writer.length;
   write();
-  writer.unsigned(writer.length - before);
+  fieldHead(writer, field, writer.length - before);
+}
+
+/** What precedes the `length` bytes of a field. */
+export function fieldHead(writer: BackwardWriter, field: number, length: number): void {
+  writer.unsigned(length);
   tag(writer, field, LENGTH_DELIMITED);
 }
 

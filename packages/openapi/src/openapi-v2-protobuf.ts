@@ -9,12 +9,12 @@ import {
   anys,
   bool,
   type FieldWriter,
+  fieldHead,
   holding,
   type MessageTable,
   message,
   named,
   namedMap,
-  namedSlices,
   nested,
   orBoolean,
   orReference,
@@ -24,6 +24,7 @@ import {
   strings,
   writeMessage,
 } from "./gnostic-writer.ts";
+import type { Section, V2Format } from "./openapi-v2-format.ts";
 
 type Fields = MessageTable["fields"];
 
@@ -183,16 +184,35 @@ const API_KEY: MessageTable = {
   extensions: 5,
 };
 
-/**
- * The bytes of the document. Yields between its parts, so that the caller can give other work its turn; the
- * generator's return value is the result.
- */
-export function* openApiV2Protobuf(document: JsonObject): Generator<void, Buffer> {
-  const { swagger, info, paths, definitions, ...rest } = document;
+/** The field of each section in the document, that of its entries, and the writer of their values. */
+const SECTIONS = {
+  paths: { number: 8, entry: 2, write: message(() => PATH_ITEM) },
+  definitions: { number: 9, entry: 1, write: schema },
+} as const;
+
+/** The document as gnostic's `Document`. */
+export const V2_PROTOBUF: V2Format = {
+  member(section, name, value) {
+    const { entry, write } = SECTIONS[section];
+    return written((writer) => named(writer, entry, name, () => write(writer, 2, value)));
+  },
+  pieces: ({ before, paths, definitions, after }) => [
+    written((writer) => writeMessage(writer, DOCUMENT, before)),
+    headOf("paths", paths),
+    ...paths,
+    headOf("definitions", definitions),
+    ...definitions,
+    written((writer) => writeMessage(writer, DOCUMENT, after)),
+  ],
+};
+
+function headOf(section: Section, members: readonly Buffer[]): Buffer {
+  const length = members.reduce((sum, member) => sum + member.length, 0);
+  return written((writer) => fieldHead(writer, SECTIONS[section].number, length));
+}
+
+function written(write: (writer: BackwardWriter) => void): Buffer {
   const writer = new BackwardWriter();
-  writeMessage(writer, DOCUMENT, rest);
-  yield* namedSlices(writer, 9, { inner: schema, field: 1 }, definitions as JsonObject);
-  yield* namedSlices(writer, 8, { inner: message(() => PATH_ITEM), field: 2 }, paths as JsonObject);
-  writeMessage(writer, DOCUMENT, { swagger, info });
+  write(writer);
   return writer.finish();
 }

@@ -5,14 +5,16 @@
 
 import { lookupTable } from "@quorate/base";
 import { versionText } from "@quorate/base/kubernetes-version";
-import { type JsonObject, objectJson, parseJson } from "@quorate/object";
+import type { CustomKind } from "@quorate/crd";
+import { type JsonObject, objectJson, parseJson, runSteps, type Steps } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import { type AggregatedSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
 import type { Descriptions } from "./descriptions.ts";
 import { groupOperations, ROOT_DOCUMENTS, rootOperation } from "./discovery-operations.ts";
 import { kindNames } from "./kind-names.ts";
+import { V2_JSON, type V2Format } from "./openapi-v2-format.ts";
 import type { Operation, QueryParameter } from "./operation.ts";
-import { byPath, entries } from "./pieces.ts";
+import { byPath } from "./pieces.ts";
 import { PRETTY_TEXT, QueryTexts } from "./query-texts.ts";
 import { operationsOf } from "./resource-operations.ts";
 import { referenceTo, SchemaCollector } from "./schema-model.ts";
@@ -46,65 +48,90 @@ const SECURITY = {
 };
 
 /**
- * Builds the document in steps, so that the caller can run other work in between. `others` are parts of
- * aggregated API servers' documents. Its parts are shared: they must not be changed.
+ * Writes the documents of one server in one format. A member is encoded as soon as it is built: hundreds of
+ * CRDs take several times their bytes as objects, which the garbage collector would have to move.
  */
-export function* buildOpenApiV2(
-  schema: SchemaRegistry,
-  descriptions: Descriptions,
-  others: readonly AggregatedSpec[] = [],
-): Generator<undefined, JsonObject> {
-  const versions = schema.groups().flatMap(({ group, versions: list }) => {
-    return list.map(({ version }) => ({ group, version }));
-  });
-  const collector = new SchemaCollector(schema, descriptions, "v2", kindNames(schema, versions));
-  const writer = new PathWriter(collector, new QueryTexts(schema, descriptions));
-  const operations = Object.keys(ROOT_DOCUMENTS).map(rootOperation);
-  for (const { group } of schema.groups()) operations.push(...groupOperations(group));
-  for (const { group, version } of versions) {
-    operations.push(...operationsOf(schema, group, version));
-    yield;
+export class OpenApiV2Writer {
+  readonly #schema: SchemaRegistry;
+  readonly #format: V2Format;
+  /** Slices of the last document. They are most of its bytes, and a change of a CRD replaces only its kinds. */
+  readonly #customModels = new WeakMap<CustomKind, Buffer>();
+
+  constructor(schema: SchemaRegistry, format: V2Format) {
+    this.#schema = schema;
+    this.#format = format;
   }
-  const paths: JsonObject = {};
-  const lists = byPath(operations);
-  for (const path of Object.keys(lists).sort()) {
-    paths[path] = writer.path(lists[path]!);
-    yield;
+
+  /** `others` are parts of aggregated API servers' documents. The result must not be changed. */
+  *write(descriptions: Descriptions, others: readonly AggregatedSpec[] = []): Steps<Buffer> {
+    const schema = this.#schema;
+    const format = this.#format;
+    // Safety: CRDs may come and go between the steps; the document is of those that are served now.
+    const groups = schema.groups();
+    const versions = groups.flatMap(({ group, versions: list }) => {
+      return list.map(({ version }) => ({ group, version }));
+    });
+    const collector = new SchemaCollector(schema, descriptions, "v2", kindNames(schema, versions));
+    const writer = new PathWriter(collector, new QueryTexts(schema, descriptions));
+    const members = { paths: new Map<string, Buffer>(), definitions: new Map<string, Buffer>() };
+    function* addPaths(operations: readonly Operation[]): Steps<void> {
+      for (const [path, ofPath] of Object.entries(byPath(operations))) {
+        members.paths.set(path, format.member("paths", path, writer.path(ofPath)));
+        yield;
+      }
+    }
+    yield* addPaths(Object.keys(ROOT_DOCUMENTS).map(rootOperation));
+    for (const { group, versions: tables } of groups) {
+      yield* addPaths(groupOperations(group));
+      for (const table of tables) yield* addPaths(operationsOf(schema, group, table));
+    }
+
+    const own = { definitions: collector.schemas, parameters: writer.shared };
+    const foreign = joinAggregatedSpecs(own, others);
+    for (const [name, value] of Object.entries(foreign.paths)) {
+      members.paths.set(name, format.member("paths", name, value as JsonObject));
+      yield;
+    }
+    const kinds = new Map<Buffer, CustomKind>();
+    for (const [name, value] of Object.entries({ ...own.definitions, ...foreign.definitions })) {
+      const deferred = collector.deferred.get(name);
+      const member =
+        (deferred && this.#customModels.get(deferred.kind)) ??
+        format.member("definitions", name, deferred?.build() ?? (value as JsonObject));
+      members.definitions.set(name, member);
+      if (deferred) kinds.set(member, deferred.kind);
+      yield;
+    }
+    const parameters = Object.fromEntries(
+      byName(Object.entries({ ...own.parameters, ...foreign.parameters })),
+    );
+    const pieces = format.pieces({
+      before: {
+        swagger: "2.0",
+        info: { title: "Kubernetes", version: versionText(schema.gates.version.emulated) },
+      },
+      paths: byName(members.paths).map(([, member]) => member),
+      definitions: byName(members.definitions).map(([, member]) => member),
+      after: { parameters, securityDefinitions: SECURITY, security: [{ BearerToken: [] }] },
+    });
+    return yield* this.#join(pieces, kinds);
   }
-  const own = { definitions: collector.schemas, parameters: writer.shared };
-  const foreign = joinAggregatedSpecs(own, others);
-  return {
-    swagger: "2.0",
-    info: { title: "Kubernetes", version: versionText(schema.gates.version.emulated) },
-    paths: sorted({ ...paths, ...foreign.paths }),
-    definitions: sorted({ ...own.definitions, ...foreign.definitions }),
-    parameters: sorted({ ...own.parameters, ...foreign.parameters }),
-    securityDefinitions: SECURITY,
-    security: [{ BearerToken: [] }],
-  };
+
+  *#join(pieces: readonly Buffer[], kinds: ReadonlyMap<Buffer, CustomKind>): Steps<Buffer> {
+    const document = Buffer.allocUnsafeSlow(pieces.reduce((sum, { length }) => sum + length, 0));
+    let at = 0;
+    for (const piece of pieces) {
+      const kind = kinds.get(piece);
+      if (kind) this.#customModels.set(kind, document.subarray(at, at + piece.length));
+      at += piece.copy(document, at);
+      yield;
+    }
+    return document;
+  }
 }
 
-function sorted(object: JsonObject): JsonObject {
-  return Object.fromEntries(Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-/** Yields the JSON of `buildOpenApiV2` in chunks that are quick to make; some are empty. */
-export function* openApiV2Text(
-  schema: SchemaRegistry,
-  descriptions: Descriptions,
-  others: readonly AggregatedSpec[] = [],
-): Iterable<string> {
-  const steps = buildOpenApiV2(schema, descriptions, others);
-  let step = steps.next();
-  for (; !step.done; step = steps.next()) yield "";
-  const { swagger, info, paths, definitions, parameters, ...security } = step.value;
-  yield objectJson({ swagger, info }).slice(0, -1);
-  for (const [name, members] of Object.entries({ paths, definitions, parameters })) {
-    yield `,"${name}":{`;
-    yield* entries(members as JsonObject, (member) => member!);
-    yield "}";
-  }
-  yield `,${objectJson(security).slice(1)}`;
+function byName<Value>(entries: Iterable<[string, Value]>): [string, Value][] {
+  return [...entries].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /** The document as an object. */
@@ -113,7 +140,8 @@ export function openApiV2Document(
   descriptions: Descriptions,
   others: readonly AggregatedSpec[] = [],
 ): JsonObject {
-  return parseJson([...openApiV2Text(schema, descriptions, others)].join("")) as JsonObject;
+  const json = runSteps(new OpenApiV2Writer(schema, V2_JSON).write(descriptions, others));
+  return parseJson(json.toString()) as JsonObject;
 }
 
 class PathWriter {

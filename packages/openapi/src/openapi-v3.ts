@@ -120,7 +120,8 @@ function operationsAt(schema: SchemaRegistry, path: string): Operation[] | undef
   const versions = schema.findGroup(group)?.versions;
   if (versions === undefined) return undefined;
   if (version === undefined) return groupOperations(group);
-  return versions.some((one) => one.version === version) ? operationsOf(schema, group, version) : undefined;
+  const table = versions.find((one) => one.version === version);
+  return table && operationsOf(schema, group, table);
 }
 
 class PathWriter {

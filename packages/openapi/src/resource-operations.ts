@@ -1,5 +1,5 @@
 /** The OpenAPI operations of one group/version as kube-apiserver publishes them, from the resource tables. */
-import type { ResourceTable, SubresourceTable, TypeName, Verb } from "@quorate/schema";
+import type { GroupTable, ResourceTable, SubresourceTable, TypeName, Verb } from "@quorate/schema";
 import { apiVersionOf, type SchemaRegistry } from "@quorate/schema";
 import { crdModelName } from "./crd-models.ts";
 import { discoveryOperation } from "./discovery-operations.ts";
@@ -12,6 +12,8 @@ import {
   type PathParameter,
   type QueryParameter,
 } from "./operation.ts";
+
+type VersionTable = GroupTable["versions"][number];
 
 const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 const PATCHES = [
@@ -42,11 +44,10 @@ function withArticle(kind: string): string {
 }
 
 /** The operations of every resource of a group/version, in the order of the tables. */
-export function operationsOf(schema: SchemaRegistry, group: string, version: string): Operation[] {
-  const table = schema.findGroup(group)?.versions.find((candidate) => candidate.version === version);
-  const builder = new OperationBuilder(schema, group, version);
+export function operationsOf(schema: SchemaRegistry, group: string, table: VersionTable): Operation[] {
+  const builder = new OperationBuilder(schema, group, table.version);
   builder.addDiscovery();
-  for (const resource of table?.resources ?? []) builder.addResource(resource);
+  for (const resource of table.resources) builder.addResource(resource);
   return builder.operations;
 }
 
@@ -357,8 +358,7 @@ class OperationBuilder {
   }
 
   #model(kind: { group: string; version: string; kind: string }): TypeName {
-    const resource = this.#schema.findResource(this.#group, this.#version, this.#customResource);
-    const isOwn = resource !== undefined && kind.group === this.#group && kind.version === this.#version;
+    const isOwn = this.#customResource !== "" && kind.group === this.#group && kind.version === this.#version;
     return isOwn ? crdModelName(kind) : this.#schema.typeOf(kind).name;
   }
 

@@ -2,6 +2,7 @@
  * A struct of the tables as an OpenAPI schema, in both published dialects: v3 (with defaults; a `$ref` with
  * siblings is wrapped in `allOf`) and v2 (no defaults; siblings stay beside the `$ref`).
  */
+import type { CustomKind } from "@quorate/crd";
 import type { JsonObject, JsonValue } from "@quorate/object";
 import type { FieldTable, SchemaRegistry, TypeName, TypeTable, ValueTable } from "@quorate/schema";
 import {
@@ -47,6 +48,8 @@ function addItemDefaults(out: JsonObject, { type, elem }: ValueTable): void {
 /** Collects the schemas of models and of everything they refer to. */
 export class SchemaCollector {
   readonly schemas: Record<string, JsonObject> = {};
+  /** Of v2, which has those of all CRDs: the large models. In `schemas` they are empty. */
+  readonly deferred = new Map<TypeName, { readonly kind: CustomKind; build(): JsonObject }>();
   readonly #schema: SchemaRegistry;
   readonly #descriptions: Descriptions;
   readonly #dialect: Dialect;
@@ -81,7 +84,12 @@ export class SchemaCollector {
     if (model === undefined) return undefined;
     const { kind, isList } = model;
     const shared = this.#sharedProperties(isList ? "ConfigMapList" : "ConfigMap");
-    if (!isList) return objectModel(kind, shared, this.#dialect);
+    if (!isList) {
+      const build = () => objectModel(kind, shared, this.#dialect);
+      if (this.#dialect === "v3") return build();
+      this.deferred.set(name, { kind, build });
+      return {};
+    }
     const { group, kind: itemKind } = kind.crd;
     const item = crdModelName({ group, version: kind.version, kind: itemKind });
     return listModel(kind, shared, this.reference(item));

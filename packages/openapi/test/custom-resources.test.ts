@@ -1,10 +1,12 @@
 import { CompiledCrd } from "@quorate/crd";
 import { builtinSchema } from "@quorate/kinds";
-import type { JsonObject, KubernetesObject } from "@quorate/object";
+import { type JsonObject, type KubernetesObject, runSteps } from "@quorate/object";
 import { compareVersions } from "@quorate/schema";
 import test from "ava";
 import { crdModels } from "../src/crd-models.ts";
 import { loadDescriptions } from "../src/descriptions.ts";
+import { OpenApiV2Writer } from "../src/openapi-v2.ts";
+import { V2_JSON } from "../src/openapi-v2-format.ts";
 import { openApiV3Document, openApiV3Paths, openApiV3Text } from "../src/openapi-v3.ts";
 
 /** An established CRD of Widgets whose spec has this schema. */
@@ -41,6 +43,36 @@ test("a CRD brings its resources into discovery and OpenAPI, and takes them away
   t.notRegex(JSON.stringify(document!.paths), /application\/strategic/);
   schema.setCrdResources("widgets.example.com", []);
   t.is(schema.findGroup("example.com"), undefined);
+});
+
+test("a v2 document reads only the CRDs that changed, and is of those served when it began", async (t) => {
+  const [schema, descriptions] = [builtinSchema(), await loadDescriptions()];
+  const read: string[] = [];
+  const define = (kind: string, description: string) => {
+    const crd = widgets({ type: "object", description });
+    const plural = `${kind.toLowerCase()}s`;
+    Object.assign(crd.spec!.names!, { plural, kind, listKind: `${kind}List` });
+    const { resources } = new CompiledCrd(schema, crd, () => {
+      read.push(description);
+      return crd;
+    });
+    schema.setCrdResources(`${plural}.example.com`, resources);
+  };
+  const writer = new OpenApiV2Writer(schema, V2_JSON);
+  define("Widget", "kept");
+  define("Gadget", "old");
+  runSteps(writer.write(descriptions));
+  define("Gadget", "new");
+  const steps = writer.write(descriptions);
+  steps.next();
+  define("Gizmo", "late");
+  schema.setCrdResources("widgets.example.com", []);
+  const { definitions } = JSON.parse(runSteps(steps).toString());
+  const described = Object.keys(definitions)
+    .filter((name) => /^com\.example.*(?<!List)$/.test(name))
+    .map((name) => definitions[name].properties.spec.description);
+  t.deepEqual(described, ["new", "kept"]);
+  t.deepEqual(read.sort(), ["kept", "new", "old"]);
 });
 
 test("a version that is built in is never replaced, others of its group are added", (t) => {

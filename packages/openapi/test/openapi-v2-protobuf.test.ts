@@ -1,32 +1,16 @@
 import { builtinSchema } from "@quorate/kinds";
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, runSteps } from "@quorate/object";
 import test from "ava";
 import { loadDescriptions } from "../src/descriptions.ts";
-import { buildOpenApiV2, openApiV2Document } from "../src/openapi-v2.ts";
-import { openApiV2Protobuf } from "../src/openapi-v2-protobuf.ts";
+import { OpenApiV2Writer, openApiV2Document } from "../src/openapi-v2.ts";
+import { V2_PROTOBUF } from "../src/openapi-v2-protobuf.ts";
 import { fieldsOf, first } from "./support/protobuf-fields.ts";
 
-function encode(document: JsonObject): Buffer {
-  const writing = openApiV2Protobuf(document);
-  for (;;) {
-    const { done, value } = writing.next();
-    if (done) return value;
-  }
-}
+const descriptions = await loadDescriptions();
+const document = openApiV2Document(builtinSchema(), descriptions);
+const root = fieldsOf(runSteps(new OpenApiV2Writer(builtinSchema(), V2_PROTOBUF).write(descriptions)));
 
-test("the document is built in a step for each path, and encodes as its parsed text does", async (t) => {
-  const [schema, descriptions] = [builtinSchema(), await loadDescriptions()];
-  const steps = buildOpenApiV2(schema, descriptions);
-  let count = 0;
-  let step = steps.next();
-  for (; !step.done; step = steps.next()) count++;
-  t.true(count >= Object.keys(step.value.paths as JsonObject).length);
-  t.true(encode(step.value).equals(encode(openApiV2Document(schema, descriptions))));
-});
-
-test("the protobuf document has every path, CRD and parameter of the JSON one, in its order", async (t) => {
-  const document = openApiV2Document(builtinSchema(), await loadDescriptions());
-  const root = fieldsOf(encode(document));
+test("the protobuf document has every path, CRD and parameter of the JSON one, in its order", (t) => {
   t.is(root.get(1)![0]!.toString(), "2.0");
   const names = (section: Buffer, number: number) =>
     fieldsOf(section)
@@ -37,11 +21,9 @@ test("the protobuf document has every path, CRD and parameter of the JSON one, i
   t.deepEqual(names(root.get(10)![0]!, 1), Object.keys(document["parameters"] as JsonObject));
 });
 
-test("a CRD keeps its kinds, fields, references and required fields", async (t) => {
-  const document = openApiV2Document(builtinSchema(), await loadDescriptions());
+test("a CRD keeps its kinds, fields, references and required fields", (t) => {
   const name = "io.k8s.api.core.v1.PodList";
   const crd = (document["definitions"] as JsonObject)[name] as JsonObject;
-  const root = fieldsOf(encode(document));
   const entry = fieldsOf(root.get(9)![0]!)
     .get(1)!
     .find((one) => first(one, 1).toString() === name)!;

@@ -5,11 +5,16 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
+import type { Steps } from "@quorate/object";
 import { takesGzip } from "../response/send-chunks.ts";
 import type { RouteContext } from "./fixed-routes.ts";
 
 /** Documents are compressed once, so a smaller one pays too. */
 const GZIP_THRESHOLD_BYTES = 16 * 1024;
+/** Half the work of zlib's default level, for 8% more bytes. */
+const GZIP_OPTIONS = { level: 4, chunkSize: 64 << 10 };
+/** Bound: of one step. */
+const HASHED_BYTES_MAX = 1 << 20;
 
 const compress = promisify(gzip);
 
@@ -21,10 +26,20 @@ export class CachedDocument {
   readonly hash: string;
   #compressed: Promise<Buffer> | undefined;
 
-  constructor(body: Buffer, contentType: string) {
+  constructor(body: Buffer, contentType: string, hash = createHash("sha512").update(body)) {
     this.body = body;
     this.contentType = contentType;
-    this.hash = createHash("sha512").update(body).digest("hex").toUpperCase();
+    this.hash = hash.digest("hex").toUpperCase();
+  }
+
+  /** For a document of many megabytes. */
+  static *inSteps(body: Buffer, contentType: string): Steps<CachedDocument> {
+    const hash = createHash("sha512");
+    for (let at = 0; at < body.length; at += HASHED_BYTES_MAX) {
+      hash.update(body.subarray(at, at + HASHED_BYTES_MAX));
+      yield;
+    }
+    return new CachedDocument(body, contentType, hash);
   }
 
   /** Sends it as a route's response. */
@@ -40,7 +55,7 @@ export class CachedDocument {
       ctx.body = this.body;
       return;
     }
-    this.#compressed ??= compress(this.body);
+    this.#compressed ??= compress(this.body, GZIP_OPTIONS);
     ctx.set("content-encoding", "gzip");
     ctx.body = await this.#compressed;
   }

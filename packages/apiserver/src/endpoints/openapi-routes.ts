@@ -7,13 +7,13 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { type JsonObject, notAcceptable, objectJson, parseJson, resourceNotFound } from "@quorate/object";
 import {
   type AggregatedSpec,
-  buildOpenApiV2,
   loadDescriptions,
-  openApiV2Protobuf,
-  openApiV2Text,
+  OpenApiV2Writer,
   openApiV3Paths,
   openApiV3Protobuf,
   openApiV3Text,
+  V2_JSON,
+  V2_PROTOBUF,
 } from "@quorate/openapi";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 import type { RemoteOpenApi } from "../aggregation/remote-openapi.ts";
@@ -48,6 +48,7 @@ export class OpenApiRoutes {
   /** Of the last index, by path. */
   #hashes: ReadonlyMap<string, HashedDocument> = new Map();
   readonly #remote: RemoteOpenApi;
+  readonly #v2Writers: Readonly<Record<"json" | "protobuf", OpenApiV2Writer>>;
   /** The last v2 documents that included aggregated APIs, by format. */
   #shared = new Map<string, Promise<CachedDocument>>();
   #sharedSpecs: readonly unknown[] = [];
@@ -57,6 +58,10 @@ export class OpenApiRoutes {
   constructor(schema: SchemaRegistry, remote: RemoteOpenApi) {
     this.#schema = schema;
     this.#remote = remote;
+    this.#v2Writers = {
+      json: new OpenApiV2Writer(schema, V2_JSON),
+      protobuf: new OpenApiV2Writer(schema, V2_PROTOBUF),
+    };
   }
 
   add(router: Routes): void {
@@ -82,7 +87,7 @@ export class OpenApiRoutes {
     }
     let document = this.#shared.get(name);
     if (document === undefined) {
-      document = name === "v2" ? this.#make(name, specs) : this.#makeProtobuf(name, specs);
+      document = this.#makeV2(name, specs);
       const documents = this.#shared.set(name, document);
       document.catch(() => documents.delete(name));
     }
@@ -136,6 +141,7 @@ export class OpenApiRoutes {
     let document = this.#documents.get(name);
     if (document === undefined) {
       if (name === "v3") document = this.#makeIndex();
+      else if (name.startsWith("v2")) document = this.#makeV2(name);
       else document = name.includes(".protobuf") ? this.#makeProtobuf(name) : this.#make(name);
       this.#documents.set(name, document);
       document.catch(() => this.#documents.delete(name));
@@ -143,23 +149,22 @@ export class OpenApiRoutes {
     return document;
   }
 
-  async #make(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
+  async #makeV2(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
     const descriptions = await loadDescriptions(this.#schema.differences);
-    const pieces =
-      name === "v2"
-        ? openApiV2Text(this.#schema, descriptions, others)
-        : openApiV3Text(this.#schema, descriptions, name.slice("v3/".length));
+    const isJson = name === "v2";
+    const body = await finish(this.#v2Writers[isJson ? "json" : "protobuf"].write(descriptions, others));
+    return finish(CachedDocument.inSteps(body, isJson ? "application/json" : PROTOBUF.v2));
+  }
+
+  async #make(name: string): Promise<CachedDocument> {
+    const descriptions = await loadDescriptions(this.#schema.differences);
+    const pieces = openApiV3Text(this.#schema, descriptions, name.slice("v3/".length));
     // Its CRD was deleted since the request began.
     if (pieces === undefined) throw resourceNotFound();
     return new CachedDocument(await join(pieces), "application/json");
   }
 
-  async #makeProtobuf(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
-    if (name === "v2.protobuf") {
-      const descriptions = await loadDescriptions(this.#schema.differences);
-      const document = await finish(buildOpenApiV2(this.#schema, descriptions, others));
-      return new CachedDocument(await finish(openApiV2Protobuf(document)), PROTOBUF.v2);
-    }
+  async #makeProtobuf(name: string): Promise<CachedDocument> {
     const { body } = await this.#document(name.replace(".protobuf", ""));
     return new CachedDocument(
       await finish(openApiV3Protobuf(parseJson(body.toString()) as JsonObject)),
