@@ -89,6 +89,18 @@ test("large objects share the buffer of their JSON, and encoded ones share nothi
   t.is(new Set(buffers).size, 1);
 });
 
+test("long base64 is checked and encoded as short base64 is", (t) => {
+  const gvk = { group: "", version: "v1", kind: "Secret" };
+  const digits = "QUJD".repeat(300);
+  const check = (text: string) => checkObject(schema.typeOf(gvk), { data: { a: text } }, resolve).object.data;
+  t.deepEqual(check(`${digits}QR==`), { a: `${digits}QQ==` });
+  for (const end of [" QUI", " QU=", "  QQ", "    ", "-QUI", "\u00e9QUI", "=QUI", "=QQ=", "QQ"]) {
+    t.throws(() => check(digits + end), { message: /illegal base64 data at input byte 1200$/ });
+  }
+  const encode = (text: string) => encodeProtobuf(schema, gvk, { data: { a: text } });
+  t.deepEqual(encode(`${digits}\r\n\r\nQQ==`), encode(`${digits}QQ==`));
+});
+
 test("a stored message gives the JSON, the values and the bytes that decoding it whole does", (t) => {
   const rows = [...readFixture<CodecRow>("codec"), ...readFixture<DecodeRow>("decode")];
   for (const { proto } of rows) {

@@ -248,3 +248,10 @@ test("entries that arrive hold memory of entries only, which goes with them", (t
   const held = new Set(data.map(({ buffer }) => buffer));
   t.true([...held].reduce((bytes, { byteLength }) => bytes + byteLength, 0) <= 2 * 16_384);
 });
+
+test("the fields after a large value do not make a frame grow again", (t) => {
+  const writer = new ByteWriter();
+  writer.bytes(Buffer.alloc(100_000));
+  writer.integer(1);
+  t.true(writer.take().buffer.byteLength < 110_000);
+});

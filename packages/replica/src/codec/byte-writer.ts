@@ -118,7 +118,8 @@ export class ByteWriter {
   #reserve(bytes: number): void {
     const needed = this.#at + bytes;
     if (needed <= this.#buffer.length) return;
-    const larger = Buffer.allocUnsafeSlow(Math.max(needed, this.#buffer.length * 2));
+    // With room for the few fields that follow a large value, which would copy it into twice its size.
+    const larger = Buffer.allocUnsafeSlow(Math.max(needed + MIN_BYTES, this.#buffer.length * 2));
     this.#buffer.copy(larger, 0, 0, this.#at);
     this.#buffer = larger;
     this.#view = new DataView(larger.buffer);

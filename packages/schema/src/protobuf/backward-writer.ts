@@ -113,9 +113,14 @@ export class BackwardWriter {
 
   /** What base64 text stands for, and its length before it. */
   base64(text: string): void {
-    const bytes = Buffer.from(text, "base64");
-    this.raw(bytes);
-    this.unsigned(bytes.length);
+    const room = Buffer.byteLength(text, "base64");
+    this.#reserve(room);
+    const start = this.#at - room;
+    const bytes = this.#buffer.write(text, start, room, "base64");
+    // The decoder skips line breaks, which `room` counts.
+    if (bytes < room) this.#buffer.copyWithin(this.#at - bytes, start, start + bytes);
+    this.#at -= bytes;
+    this.unsigned(bytes);
   }
 
   /** False, with nothing written, where the text has other characters. */
