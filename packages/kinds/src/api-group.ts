@@ -42,4 +42,6 @@ export interface ApiGroup {
   readonly defaults?: Defaulters;
   /** By `Kind from to`, with both apiVersions. Versions of the same shape need no entry. */
   readonly conversions?: Readonly<Record<string, Conversion>>;
+  /** By the same keys, for a conversion from the stored version that does nothing but rename these fields. */
+  readonly renamedFields?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }

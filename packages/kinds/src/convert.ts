@@ -8,6 +8,7 @@ import type { JsonObject } from "@quorate/object";
 import {
   apiVersionOf,
   checkObject,
+  fieldRenumbering,
   parseApiVersion,
   type ResourceTable,
   type SchemaRegistry,
@@ -47,6 +48,19 @@ export function convert(
     throw new CodedError("NoConversion", `${kind} can't be converted from ${from} to ${target}`);
   }
   return { ...object, apiVersion: target };
+}
+
+/** What converts the stored messages of a resource to its version without decoding them, if anything can. */
+export function messageConversion(
+  schema: SchemaRegistry,
+  { group, version, kind, storage }: ResourceTable,
+): ((message: Buffer) => Buffer) | undefined {
+  const key = `${kind} ${apiVersionOf(storage.group, storage.version)} ${apiVersionOf(group, version)}`;
+  const names = API_GROUPS.find(({ name }) => name === group)?.renamedFields?.[key];
+  return (
+    names &&
+    fieldRenumbering(schema.typeOf({ ...storage, kind }), schema.typeOf({ group, version, kind }), names)
+  );
 }
 
 /** Whether objects of a resource can be converted to the version in which they are stored, and back. */

@@ -24,7 +24,7 @@ import type {
 import { type CheckedObject, checkObject, mergeTypeOf, patchSchemaOf } from "@quorate/schema";
 import { applyDefaults } from "./apply-defaults.ts";
 
-import { convert } from "./convert.ts";
+import { convert, messageConversion } from "./convert.ts";
 import { printerOf } from "./printer.ts";
 import { selectableField } from "./selectable-field.ts";
 import { strategyFor } from "./strategy-for.ts";
@@ -93,6 +93,10 @@ class TableKind implements Kind {
 
   fromStorage(object: KubernetesObject): KubernetesObject {
     return this.#converted(object, this.#name);
+  }
+
+  get messageFromStorage(): Kind["messageFromStorage"] {
+    return this.#resource && messageConversion(this.#schema, this.#resource);
   }
 
   toStorage(object: KubernetesObject): KubernetesObject {

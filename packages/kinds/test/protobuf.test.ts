@@ -1,4 +1,10 @@
-import { type JsonObject, type KubernetesObject, objectJson, RAW_EXTENSION_PATHS } from "@quorate/object";
+import {
+  goJson,
+  type JsonObject,
+  type KubernetesObject,
+  objectJson,
+  RAW_EXTENSION_PATHS,
+} from "@quorate/object";
 import {
   checkObject,
   decodeMessage,
@@ -99,6 +105,23 @@ test("long base64 is checked and encoded as short base64 is", (t) => {
   }
   const encode = (text: string) => encodeProtobuf(schema, gvk, { data: { a: text } });
   t.deepEqual(encode(`${digits}\r\n\r\nQQ==`), encode(`${digits}QQ==`));
+});
+
+test("a stored Event becomes one of events.k8s.io without being decoded, with the same bytes", (t) => {
+  const gvk = { group: "events.k8s.io", version: "v1", kind: "Event" };
+  const kind = schema.kindOf(gvk);
+  const [core, events] = [{ ...gvk, group: "" }, gvk].map((one) => new StoredMessages(schema, one));
+  const objects = readFixture<CodecRow>("codec")
+    .filter(({ json }) => json.startsWith('{"kind":"Event",'))
+    .map(({ json }) => kind.toStorage(JSON.parse(json) as KubernetesObject));
+  t.true(objects.some((object) => "series" in object && "related" in object));
+  for (const object of [...objects, { kind: "Event", apiVersion: "v1", metadata: {} }]) {
+    const stored = core!.served(core!.encode(object), 7)!;
+    const expected = kind.fromStorage(core!.decode(stored));
+    const message = kind.messageFromStorage!(stored);
+    t.deepEqual(message, encodeMessage(schema.typeOf(gvk), expected as unknown as JsonObject, resolve));
+    t.is(events!.peekJson(message).toString(), goJson(expected));
+  }
 });
 
 test("a stored message gives the JSON, the values and the bytes that decoding it whole does", (t) => {

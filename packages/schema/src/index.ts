@@ -50,6 +50,7 @@ export {
   writeItemHead,
 } from "./protobuf/envelope.ts";
 export { shallowCopy } from "./protobuf/lazy-fields.ts";
+export { fieldRenumbering } from "./protobuf/renumber-fields.ts";
 export { StoredMessages } from "./protobuf/stored-messages.ts";
 export { loadReleaseDifferences, type ReleaseDifferences } from "./release-differences.ts";
 export { apiVersionOf, parseApiVersion, SchemaRegistry, type SchemaTables } from "./schema-registry.ts";

@@ -82,6 +82,8 @@ export interface Kind {
   readonly fieldText: (valueAt: (path: string) => JsonValue | undefined, field: string) => string;
   /** An object as the store gives it, in this version; the same object where it is that already. */
   fromStorage(object: KubernetesObject): KubernetesObject;
+  /** As `fromStorage`, of a stored message; set where this version only renames the stored one's fields. */
+  readonly messageFromStorage?: ((message: Buffer) => Buffer) | undefined;
   /** An object of this version as the store takes it; the same object where it is that already. */
   toStorage(object: KubernetesObject): KubernetesObject;
   /** What the store does before it writes. Only kinds of resources have one. */

@@ -23,6 +23,7 @@ import {
   type Kind,
   type ResourceTable,
   type SchemaRegistry,
+  StoredMessages,
   type TypeTable,
 } from "@quorate/schema";
 
@@ -44,6 +45,8 @@ export class ResourceCodec {
   readonly itemsNameKind: boolean;
   readonly #schema: SchemaRegistry;
   readonly #isStorage: boolean;
+  /** Set where a stored message is converted to this version without being decoded. */
+  readonly #converted: { from(message: Buffer): Buffer; readonly messages: StoredMessages } | undefined;
   readonly #headLength: number;
   readonly #jsonForm: string;
   readonly #messageForm: string;
@@ -59,6 +62,8 @@ export class ResourceCodec {
     this.itemsNameKind = resource.customKind !== undefined;
     this.#schema = schema;
     this.#isStorage = storage.group === group && storage.version === version;
+    const from = this.kind.messageFromStorage;
+    this.#converted = from && { from, messages: new StoredMessages(schema, resource) };
     this.#headLength = Buffer.byteLength(`{"kind":"${kind}","apiVersion":"${this.apiVersion}",`);
     this.#jsonForm = `json ${this.apiVersion}`;
     this.#messageForm = `protobuf ${this.apiVersion}`;
@@ -128,13 +133,25 @@ export class ResourceCodec {
    */
   decodeForPrinting(stored: StoredObject): KubernetesObject {
     const { printedFields } = this.kind.printer;
+    const message = this.#convertedMessage(stored);
+    if (message) return this.#converted!.messages.decode(message, true);
     if (!this.#isStorage || (this.itemsNameKind && !printedFields)) return this.decode(stored);
     return stored.decodeSparsely(printedFields);
   }
 
-  readonly #encodeJson = (stored: StoredObject): Buffer => Buffer.from(goJson(this.decode(stored)));
+  #convertedMessage(stored: StoredObject): Buffer | undefined {
+    const message = this.#converted && stored.message;
+    return message && this.#converted!.from(message);
+  }
+
+  readonly #encodeJson = (stored: StoredObject): Buffer => {
+    const message = this.#convertedMessage(stored);
+    if (message) return Buffer.from(this.#converted!.messages.peekJson(message));
+    return Buffer.from(goJson(this.decode(stored)));
+  };
 
   readonly #encodeMessage = (stored: StoredObject): Buffer =>
+    this.#convertedMessage(stored) ??
     encodeMessage(
       this.#schema.typeOf(this.resource),
       this.decode(stored) as unknown as JsonObject,

@@ -7,7 +7,8 @@ import type { Event } from "@quorate/schema/api/events/v1";
 /** An Event of either API group. */
 export type AnyEvent = CoreEvent | Event;
 
-const CORE_TO_EVENTS: Readonly<Record<string, string>> = lookupTable({
+/** The fields of core/v1 that have another name in events.k8s.io/v1. */
+export const CORE_TO_EVENTS: Readonly<Record<string, string>> = lookupTable({
   involvedObject: "regarding",
   message: "note",
   source: "deprecatedSource",

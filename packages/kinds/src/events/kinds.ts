@@ -1,7 +1,7 @@
 /** The kinds of the events.k8s.io API group. */
 import { type ApiGroup, defineKind } from "../api-group.ts";
 import { EVENT_COLUMNS, eventCells } from "../core/event/columns.ts";
-import { type AnyEvent, coreToEvents, eventsToCore } from "./conversion.ts";
+import { type AnyEvent, CORE_TO_EVENTS, coreToEvents, eventsToCore } from "./conversion.ts";
 import { validateNewEvent, validateNewEventUpdate } from "./validation.ts";
 
 /** The rules, columns and defaults of each kind. */
@@ -20,4 +20,5 @@ export const eventsGroup: ApiGroup = {
     "Event v1 events.k8s.io/v1": (_schema, object) => coreToEvents(object),
     "Event events.k8s.io/v1 v1": (_schema, object) => eventsToCore(object),
   },
+  renamedFields: { "Event v1 events.k8s.io/v1": CORE_TO_EVENTS },
 };

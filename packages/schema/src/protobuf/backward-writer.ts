@@ -101,6 +101,15 @@ export class BackwardWriter {
     this.#buffer.set(bytes, this.#at);
   }
 
+  /** As `raw`, of a part of `bytes`. */
+  slice(bytes: Buffer, start: number, end: number): void {
+    this.#reserve(end - start);
+    const buffer = this.#buffer;
+    this.#at -= end - start;
+    if (end - start > SHORT_MAX) bytes.copy(buffer, this.#at, start, end);
+    else for (let from = start, to = this.#at; from < end; ) buffer[to++] = bytes[from++]!;
+  }
+
   /** UTF-8 and its length before it. */
   string(text: string): void {
     if (text.length <= SHORT_MAX && this.#ascii(text)) return;
