@@ -24,11 +24,18 @@ export type WriterImports = { readonly structWriterOf: (struct: ProtoPlan) => St
   unknown
 >;
 
+/**
+ * From so many fields on, an object's keys are gone through instead. The nodes of a CRD's schema have a few of
+ * 44 fields, in too many shapes for V8 to find out quickly that one is absent.
+ */
+const WIDE_FIELDS_MIN = 44;
+
 /** A new writer of a struct. */
 export function generateStructWriter(struct: ProtoPlan, imports: WriterImports): StructWriter {
-  const source = new WriterSource(imports);
   const isLazy = struct.fields.some((field) => field?.mayBeLazy) && "hasLazyFields(object)";
-  const body = `const isLazy = ${isLazy};\nlet value;\n${source.fields(struct.message)}`;
+  const source = new WriterSource(imports, !isLazy && struct.byName.size >= WIDE_FIELDS_MIN);
+  const fields = source.fields(struct.message);
+  const body = `const isLazy = ${isLazy};\nlet value;\n${source.gathering()}${fields}`;
   return source.code.compile(`write ${struct.json.type.name}`, "writer, object", body);
 }
 
@@ -36,8 +43,11 @@ export function generateStructWriter(struct: ProtoPlan, imports: WriterImports):
 class WriterSource {
   readonly code: GeneratedFunction;
   readonly #imports: WriterImports;
+  /** Of a wide struct: the names of its fields as literals. Each is read into `field` and its index. */
+  readonly #gathered: string[] | undefined;
 
-  constructor(imports: WriterImports) {
+  constructor(imports: WriterImports, isWide: boolean) {
+    this.#gathered = isWide ? [] : undefined;
     this.code = new GeneratedFunction({ ...imports, EMPTY: {} });
     this.#imports = imports;
   }
@@ -49,10 +59,19 @@ class WriterSource {
     return parts.reverse().join("\n");
   }
 
+  /** What must precede `fields`; call it after that. */
+  gathering(): string {
+    if (this.#gathered === undefined) return "";
+    const variables = this.#gathered.map((_, i) => `field${i}`);
+    const cases = this.#gathered.map((name, i) => `case ${name}: field${i} = object[key]; break;`);
+    return `let ${variables.join()};\nfor (const key in object) switch (key) { ${cases.join("\n")} }\n`;
+  }
+
   #field(field: ProtoField): string {
     const name = objectJson(field.plan.name);
     const condition = field.isAlwaysWritten ? "" : "if (value !== undefined && value !== null)";
-    const write = `value = object[${name}]; ${condition} { ${this.#fieldValue(field)} }`;
+    const read = this.#gathered ? `field${this.#gathered.push(name) - 1}` : `object[${name}]`;
+    const write = `value = ${read}; ${condition} { ${this.#fieldValue(field)} }`;
     if (!field.mayBeLazy) return write;
     const copy = `if (isLazy && (value = untouchedField(object, ${name}))) writer.raw(value.bytes);`;
     return `${copy} else { ${write} }`;
