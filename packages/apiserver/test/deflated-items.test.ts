@@ -56,6 +56,18 @@ test("for two minutes, only the run of a changed object is compressed again", as
   t.is(clock.pendingTimers(), 0);
 });
 
+test("fewer runs are made ahead where they are large objects", async (t) => {
+  const items = Array.from({ length: 5 }, () => objectOf(700_000));
+  let encoded = 0;
+  const encode = (start: number) => {
+    encoded++;
+    return [items[start]!.message!];
+  };
+  const [first] = new DeflatedItems(new ManualClock()).pieces("v1", { items, encode });
+  t.is(encoded, 3);
+  await first!.deflated;
+});
+
 test("several runs are being compressed while the first is awaited, but not all", async (t) => {
   const items = Array.from({ length: 40 }, () => objectOf(100_000));
   let encoded = 0;

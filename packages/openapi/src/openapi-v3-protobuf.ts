@@ -7,6 +7,7 @@ import {
   bool,
   double,
   type FieldWriter,
+  fieldHead,
   holding,
   integer,
   type MessageTable,
@@ -46,7 +47,6 @@ const DOCUMENT: MessageTable = {
   fields: {
     openapi: [1, string],
     info: [2, message(() => INFO)],
-    components: [5, message(() => COMPONENTS)],
   },
   extensions: 9,
 };
@@ -58,7 +58,6 @@ const INFO: MessageTable = {
 
 const COMPONENTS: MessageTable = {
   fields: {
-    schemas: [1, namedMap(schema)],
     securitySchemes: [7, namedMap(referable(() => SECURITY_SCHEME))],
   },
   extensions: 10,
@@ -160,13 +159,19 @@ const SCHEMA: MessageTable = {
 };
 
 /**
- * The bytes of the document. Yields between its paths, so that the caller can give other work its turn; the
- * generator's return value is the result.
+ * The bytes of the document. Yields between its schemas and paths, so that the caller can give other work its
+ * turn; the generator's return value is the result.
  */
 export function* openApiV3Protobuf(document: JsonObject): Generator<void, Buffer> {
   const { paths, components, ...first } = document;
   const writer = new BackwardWriter();
-  if (components !== undefined) writeMessage(writer, DOCUMENT, { components });
+  if (components !== undefined) {
+    const { schemas, ...rest } = components as JsonObject;
+    writeMessage(writer, COMPONENTS, rest);
+    if (schemas !== undefined)
+      yield* namedSlices(writer, 1, { inner: schema, field: 1 }, schemas as JsonObject);
+    fieldHead(writer, 5, writer.length);
+  }
   yield* namedSlices(writer, 4, { inner: message(() => PATH_ITEM), field: 1 }, paths as JsonObject);
   writeMessage(writer, DOCUMENT, first);
   return writer.finish();

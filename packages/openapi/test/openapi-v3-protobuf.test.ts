@@ -32,6 +32,12 @@ const entryOf = (map: Buffer, name: string, number = 1) =>
     2,
   );
 
+test("each schema is written in a step of its own", (t) => {
+  const steps = (schemas: JsonObject) =>
+    [...openApiV3Protobuf({ paths: {}, components: { schemas } })].length;
+  t.is(steps({ a: {}, b: {}, c: {} }) - steps({}), 3);
+});
+
 test("every document has its paths, and its schemas where it has some, in their order", async (t) => {
   for (const path of openApiV3Paths(schema)) {
     const document = await documentAt(path);

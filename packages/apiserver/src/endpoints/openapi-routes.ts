@@ -161,15 +161,13 @@ export class OpenApiRoutes {
     const pieces = openApiV3Text(this.#schema, descriptions, name.slice("v3/".length));
     // Its CRD was deleted since the request began.
     if (pieces === undefined) throw resourceNotFound();
-    return new CachedDocument(await join(pieces), "application/json");
+    return finish(CachedDocument.inSteps(await join(pieces), "application/json"));
   }
 
   async #makeProtobuf(name: string): Promise<CachedDocument> {
     const { body } = await this.#document(name.replace(".protobuf", ""));
-    return new CachedDocument(
-      await finish(openApiV3Protobuf(parseJson(body.toString()) as JsonObject)),
-      PROTOBUF.v3,
-    );
+    const bytes = await finish(openApiV3Protobuf(parseJson(body.toString()) as JsonObject));
+    return finish(CachedDocument.inSteps(bytes, PROTOBUF.v3));
   }
 
   /**

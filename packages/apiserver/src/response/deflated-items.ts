@@ -25,6 +25,8 @@ const HEAP_BYTES = { ofRun: 512, ofObject: 8 } as const;
 const AHEAD_MAX = 128;
 /** Of the objects in a run. With what separates them, most runs fit one pooled block. */
 const RUN_BYTES_MAX = 112 << 10;
+/** Bound: what a list encodes in one go, before its first piece. A large object is a run of its own. */
+const PENDING_BYTES_MAX = STREAMS_MAX * (128 << 10);
 
 /** Items of a list or initial events of a watch, whose bytes depend on nothing but their objects. */
 export interface EncodedItems {
@@ -175,13 +177,15 @@ export class DeflatedItems {
 function* lookAhead(pieces: Iterable<Piece>): Generator<Piece> {
   const ahead: { readonly piece: Piece; readonly wasPending: boolean }[] = [];
   let pending = 0;
+  let pendingBytes = 0;
   for (const piece of pieces) {
     const wasPending = piece.deflated instanceof Promise;
     ahead.push({ piece, wasPending });
-    if (wasPending) pending++;
-    while (pending === STREAMS_MAX || ahead.length === AHEAD_MAX) {
-      if (ahead[0]!.wasPending) pending--;
-      yield ahead.shift()!.piece;
+    if (wasPending) [pending, pendingBytes] = [pending + 1, pendingBytes + piece.length];
+    while (pending === STREAMS_MAX || pendingBytes >= PENDING_BYTES_MAX || ahead.length === AHEAD_MAX) {
+      const first = ahead.shift()!;
+      if (first.wasPending) [pending, pendingBytes] = [pending - 1, pendingBytes - first.piece.length];
+      yield first.piece;
     }
   }
   for (const { piece } of ahead) yield piece;
