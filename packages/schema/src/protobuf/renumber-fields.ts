@@ -19,7 +19,9 @@ export function fieldRenumbering(
       const tag = reader.unsigned(reader.size);
       const start = reader.at;
       reader.skip(tag & 7, reader.size);
-      fields.push({ tag: numbers[tag >>> 3]! * 8 + (tag & 7), start, end: reader.at });
+      const number = numbers[tag >>> 3];
+      // A field of a later release is dropped, as by decoding.
+      if (number !== undefined) fields.push({ tag: number * 8 + (tag & 7), start, end: reader.at });
     }
     // Compat: kube-apiserver writes fields in ascending order. The sort keeps the order of a list's items.
     fields.sort((a, b) => a.tag - b.tag);
