@@ -45,6 +45,8 @@ export class CompiledCrd {
   readonly namespaced: boolean;
   /** The version in which objects are stored. */
   readonly storageVersion: string;
+  /** That version, then the former ones in which objects may still be stored. */
+  readonly storedVersions: readonly string[];
   readonly isTerminating: boolean;
   /** `spec.preserveUnknownFields` of a legacy CRD: nothing is pruned. */
   readonly preservesUnknown: boolean;
@@ -75,6 +77,7 @@ export class CompiledCrd {
       versions.find((version) => version.storage === true),
       "name",
     );
+    this.storedVersions = [...new Set([this.storageVersion, ...stringsIn(status, "storedVersions")])];
     for (const version of versions) {
       const name = stringIn(version, "name");
       this.#kinds.set(name, new CustomKind(this, name));

@@ -41,6 +41,7 @@ interface ServedCrd {
   readonly listKind: string;
   readonly namespaced: boolean;
   readonly storageVersion: string;
+  readonly storedVersions: readonly string[];
   readonly versionCount: number;
   readonly isTerminating: boolean;
   readonly preservesUnknown: boolean;
@@ -204,7 +205,7 @@ export class CustomKind implements Kind, KindVersions {
   }
 
   readDefaults(): string {
-    const names = new Set([this.version, this.crd.storageVersion]);
+    const names = new Set([this.version, ...this.crd.storedVersions]);
     const texts = Array.from(names, (name) => describeDefaults(schemaOf(this.crd.readVersion(name))));
     return [...new Set(texts)].join("\n");
   }
@@ -212,7 +213,8 @@ export class CustomKind implements Kind, KindVersions {
   prunesMoreThan(before: KindVersions): boolean {
     const earlier = before as CustomKind;
     if (earlier.crd.preservesUnknown && !this.crd.preservesUnknown) return true;
-    const names = new Set([this.version, earlier.crd.storageVersion]);
+    const stored = earlier.crd.storedVersions.filter((name) => this.crd.storedVersions.includes(name));
+    const names = new Set([this.version, ...stored]);
     return [...names].some((name) =>
       prunesMore(this.crd.findKind(name)?.node, earlier.crd.findKind(name)?.node),
     );

@@ -385,6 +385,11 @@ test("a schema prunes more if it loses a field, a null or unknown fields, at any
     [object({ a: text }, free), one],
     [object({}, free), object({ a: one }, free)],
     [
+      { type: "array", items: one, ...free },
+      { type: "array", items: object({ a: text, b: one }), ...free },
+    ],
+    [free, { type: "array", items: object({ b: one }), ...free }],
+    [
       { type: "array", items: two },
       { type: "array", items: one },
     ],
@@ -396,4 +401,25 @@ test("a schema prunes more if it loses a field, a null or unknown fields, at any
   for (const [wide, narrow] of narrowings) {
     t.deepEqual([prunesMore(wide, narrow), prunesMore(narrow, wide)], [true, false], JSON.stringify(wide));
   }
+  const map = (additionalProperties: JsonObject | true) => ({ type: "object", additionalProperties });
+  t.true(prunesMore(map(true), map(text)), "a null was kept");
+});
+
+test("pruning and defaults of a former storage version count while objects may be stored in it", (t) => {
+  const text = { type: "string" };
+  const withOld = (properties: JsonObject, storedVersions: string[]) => {
+    const crd = widgets(object({ a: text }));
+    const [old] = widgets(object(properties), { name: "v1beta1", storage: false }).spec!
+      .versions as JsonObject[];
+    (crd.spec!.versions as JsonObject[]).push(old!);
+    crd.status!.storedVersions = storedVersions;
+    return kindOf(crd).versions!;
+  };
+  const changes = (stored: string[]) => {
+    const before = withOld({ a: text }, stored);
+    const defaulted = withOld({ a: { ...text, default: "x" } }, stored);
+    return [withOld({}, stored).prunesMoreThan(before), defaulted.readDefaults() !== before.readDefaults()];
+  };
+  t.deepEqual(changes(["v1beta1", "v1"]), [true, true]);
+  t.deepEqual(changes(["v1"]), [false, false]);
 });

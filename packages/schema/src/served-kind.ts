@@ -118,7 +118,7 @@ export interface KindVersions {
   refit(object: JsonObject, fillsDefaults: boolean): boolean;
   /** Whether defaulting may fill in the field at a path such as `spec.nodeName`. */
   mayDefault(field: string): boolean;
-  /** The defaults of this version and the storage version, as text for comparing. */
+  /** The defaults of this version and those that objects are stored in, as text for comparing. */
   readDefaults(): string;
   /** Whether reading may prune a field that `before`, this version of an earlier state of the CRD, shows. */
   prunesMoreThan(before: KindVersions): boolean;
