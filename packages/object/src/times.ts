@@ -5,6 +5,8 @@
 import { lookupTable } from "@quorate/base";
 
 const DAY_MS = 86_400_000;
+/** 0001-01-01T00:00:00Z: what a Go program writes for a time that is not set. */
+const ZERO_TIME_MS = -62_135_596_800_000;
 
 function pad(value: number, digits = 2): string {
   return String(value).padStart(digits, "0");
@@ -141,7 +143,7 @@ function twoParts(first: number, unit: string, second: number, small: string): s
 export function ageOf(timestamp: string | null | undefined, nowMs: number): string {
   if (!timestamp) return "<unknown>";
   const at = parseTime(timestamp);
-  return Number.isNaN(at) ? "<unknown>" : humanDuration(nowMs - at);
+  return Number.isNaN(at) || at === ZERO_TIME_MS ? "<unknown>" : humanDuration(nowMs - at);
 }
 
 const UNITS_NS: Readonly<Record<string, number>> = lookupTable({

@@ -69,6 +69,7 @@ test("what is no RFC 3339 time is NaN; offsets count", (t) => {
 test("the age of a timestamp, unknown where there is none", (t) => {
   const now = Date.UTC(2026, 0, 1);
   t.is(ageOf("2025-12-31T23:00:00Z", now), "60m");
+  t.is(ageOf("0001-01-01T00:00:00Z", now), "<unknown>");
   t.is(ageOf(undefined, now), "<unknown>");
   t.is(ageOf("yesterday", now), "<unknown>");
   t.is(ageOf("2026-01-01T01:00:00Z", now), "<invalid>");
