@@ -87,10 +87,11 @@ export class ObjectReader implements CachedObjects {
     options.reached?.();
     const base = this.#base;
     const isLive = view.tree === base.cache.tree;
-    const indexing = isLive ? base.prepareIndex(selection) : undefined;
+    const term = isLive ? base.termOf(selection) : undefined;
+    const indexing = base.prepareIndex(selection, term);
     if (indexing) await indexing;
     // Safety: the live state may have advanced since the view was created, so its revision is read again too.
-    const now = isLive ? { ...base.liveView(selection), start: view.start, limit: view.limit } : view;
+    const now = isLive ? { ...base.liveView(selection, term), start: view.start, limit: view.limit } : view;
     return selection.selectsShown ? readShownPage(now, selection, this.#show!) : readPage(now, selection);
   }
 

@@ -132,8 +132,9 @@ export class ObjectWatcher {
     if (withInitial) {
       if (requested === "") await base.freshness.latest();
       else if (requested !== "0") await base.freshness.notOlderThan(Number(requested));
-      await base.prepareIndex(selection);
-      const view = { ...base.liveView(selection), limit: 0 };
+      const term = base.termOf(selection);
+      await base.prepareIndex(selection, term);
+      const view = { ...base.liveView(selection, term), limit: 0 };
       const initial = options.asStored ? selection : withoutUnshown(selection, this.#kind);
       return {
         revision: view.revision,
@@ -147,8 +148,8 @@ export class ObjectWatcher {
 
   #open(start: CursorStart, selection: Selection, options: WatchOptions): ObjectCursor {
     const { cache, watchCounts } = this.#base;
-    const { key, namespace, term, selects } = selection;
-    const scope = key !== undefined ? { key } : { namespace, term };
+    const { key, namespace, selects } = selection;
+    const scope = key !== undefined ? { key } : { namespace, term: this.#base.watchedTermOf(selection) };
     // A kubelet only sees its own node's pods, so its watch must not count for every pod.
     const isCounted = !options.fieldSelector?.exactValue("spec.nodeName");
     if (isCounted) watchCounts.opened(scope);

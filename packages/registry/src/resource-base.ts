@@ -7,12 +7,15 @@ import type { Kv } from "@quorate/mvcc";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ChangeFeed } from "./cache/change-feed.ts";
 import { HistoryReader } from "./cache/history-reader.ts";
+import type { IndexTerm } from "./cache/object-index.ts";
 import type { ObjectTree } from "./cache/object-tree.ts";
 import { readPastState } from "./cache/read-past-state.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
+import type { Scope } from "./cache/wake-list.ts";
 import { WatchCounts } from "./cache/watch-counts.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
 import { CompactionProbe } from "./compaction-probe.ts";
+import { narrowestTerm } from "./index-term.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import type { ListView } from "./read-page.ts";
 import type { ResourceExtent } from "./resource-store.ts";
@@ -64,15 +67,27 @@ export class ResourceBase implements ResourceExtent {
     return tree.count(`${namespace}/`, `${namespace}0`);
   }
 
-  /** Builds the index that a selection can use, if a scan would be long; a promise while that takes. */
-  prepareIndex({ term, start, end }: Selection): Promise<void> | undefined {
+  /** The term by which a selection's objects are best found now. */
+  termOf(selection: Selection): IndexTerm | undefined {
+    return selection.terms && narrowestTerm(selection.terms, this.cache.tree, selection);
+  }
+
+  /** The same for its events. A watcher waits under one value. */
+  watchedTermOf(selection: Selection): Scope["term"] {
+    const terms = selection.terms?.filter(({ values }) => values.length === 1);
+    const term = terms && narrowestTerm(terms, this.cache.tree, selection);
+    return term && { id: term.id, read: term.read, value: term.values[0]! };
+  }
+
+  /** Builds the index of a selection's term, if a scan would be long; a promise while that takes. */
+  prepareIndex({ start, end }: Selection, term: IndexTerm | undefined): Promise<void> | undefined {
     const { tree, indexes } = this.cache;
     if (term === undefined || tree.size < INDEXED_OBJECTS_MIN) return undefined;
     return tree.count(start, end) < INDEXED_OBJECTS_MIN ? undefined : indexes.prepare(term, this.clock.now());
   }
 
   /** The current state, with the candidates of an index if there is one. */
-  liveView({ term, start }: Selection): Omit<ListView, "limit"> {
+  liveView({ start }: Selection, term: IndexTerm | undefined): Omit<ListView, "limit"> {
     const { tree, indexes } = this.cache;
     return { tree, candidates: term && indexes.candidates(term), revision: this.feed.revision, start };
   }

@@ -6,7 +6,7 @@ import { FieldSelector, isInShard, type LabelSelector, type ShardSelector, shard
 import type { Kind, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { IndexTerm } from "./cache/object-index.ts";
-import { indexTermOf } from "./index-term.ts";
+import { indexTermsOf } from "./index-term.ts";
 
 /** Whether an object matches the selectors. */
 export type Selects = (object: CachedObject) => boolean;
@@ -27,8 +27,8 @@ export interface Selection {
    * fields that are not stored.
    */
   readonly selectsShown?: Selects;
-  /** An equality of the selectors that an index can serve. */
-  readonly term?: IndexTerm | undefined;
+  /** The requirements of the selectors that an index can serve. */
+  readonly terms?: readonly IndexTerm[] | undefined;
   /** Whether the client gave a selector: such lists have no remainingItemCount. */
   readonly hasSelector: boolean;
   /** Objects that can't be read are selected; absent: they fail the page. */
@@ -66,7 +66,7 @@ export function selectionOf(resource: ResourceTable, kind: Kind, options: Select
     namespace: namespace || undefined,
     selects: predicate(kind, hasLabels ? labelSelector : undefined, storedFields),
     selectsShown,
-    term: keys.key === undefined ? indexTermOf(kind, labelSelector, fieldSelector) : undefined,
+    terms: keys.key === undefined ? indexTermsOf(kind, labelSelector, fieldSelector) : undefined,
     hasSelector: hasLabels || !fieldSelector.isEverything,
   };
 }

@@ -1,3 +1,4 @@
+import { mock } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { BytePool, seededRandom } from "@quorate/base";
 import { CompiledCrd } from "@quorate/crd";
@@ -126,6 +127,7 @@ test(`indexed lists equal a scan, with changes during and after the build (seed 
     [{ fieldSelector: parseFieldSelector("spec.nodeName=") }, ({ spec }) => !spec!.nodeName],
     [{ fieldSelector: parseFieldSelector("spec.nodeName=decoy") }, () => false],
     [{ labelSelector: parseLabelSelector("app=web") }, ({ metadata }) => metadata.labels!.app === "web"],
+    [{ labelSelector: parseLabelSelector("app in (db,web,x)") }, ({ metadata }) => "app" in metadata.labels!],
   ];
   for (let round = 0; round < 3; round++) {
     const building = Promise.all(selections.map(([options]) => pagedNames(pods, options)));
@@ -143,6 +145,41 @@ test(`indexed lists equal a scan, with changes during and after the build (seed 
       );
     }
   }
+});
+
+test("lists and watches go by the narrowest requirement, whatever its place in the selector", async (t) => {
+  const { kv, stores } = await openStores(t);
+  const put = (i: number) => {
+    const labels = { component: "server", instance: `i${i % 100}` };
+    const value = encodeStored(pod(`p${i}`, {}, { namespace: "ns", labels }));
+    return kv.put({ key: Buffer.from(`/registry/pods/ns/p${i}`), value });
+  };
+  await Promise.all(Array.from({ length: 300 }, (_, i) => put(i)));
+  const pods = stores.store("", "pods");
+  const readAndListed = async (labels: string) => {
+    const labelSelector = parseLabelSelector(labels);
+    const fieldSelector = parseFieldSelector("spec.nodeName=");
+    const matches = mock.method(fieldSelector, "matches");
+    const { items } = await pods.list({ namespace: "", labelSelector, fieldSelector });
+    return [matches.mock.callCount(), items.length];
+  };
+  t.deepEqual(await readAndListed("component=server,instance=i7"), [3, 3]);
+  t.deepEqual(await readAndListed("component=server,instance in (i7,i8,none)"), [6, 6]);
+
+  const watchBy = async (labels: string) => {
+    const options = { namespace: "", allowBookmarks: false, labelSelector: parseLabelSelector(labels) };
+    const watch = await pods.watch(options);
+    const reader = new WatchReader(watch);
+    reader.take();
+    const woken = mock.fn();
+    watch.onReady(woken);
+    return woken.mock;
+  };
+  const [one, set] = [await watchBy("component=server,instance=i7"), await watchBy("instance in (i7,i8)")];
+  await put(8);
+  await nextTurn();
+  await nextTurn();
+  t.deepEqual([one.callCount(), set.callCount()], [0, 1]);
 });
 
 test("a kubelet's watch is woken only by pods that are or were on its node", async (t) => {

@@ -50,8 +50,13 @@ test(`a tree is a sorted map, its snapshots stay what they were (seed ${SEED})`,
       for (const one of snapshots) {
         t.deepEqual(content(one.tree), expected(one.model));
         t.is(one.tree.size, one.model.size);
-        t.deepEqual(content(one.tree, start, end), expected(one.model, start, end));
-        t.is(one.tree.count(start, end), expected(one.model, start, end).length);
+        const inRange = expected(one.model, start, end);
+        t.deepEqual(content(one.tree, start, end), inRange);
+        t.is(one.tree.count(start, end), inRange.length);
+        t.deepEqual(
+          one.tree.sample(start, end, 7).map(({ name, revision }) => `${name}@${revision}`),
+          inRange.filter((_, at) => at % Math.ceil(inRange.length / 7) === 0),
+        );
         t.is(one.tree.get(a)?.revision, one.model.get(a));
       }
     }),

@@ -147,7 +147,7 @@ test("a change wakes the watchers of a label in its namespace and in all namespa
   const woken: string[] = [];
   const wait = (namespace: string | undefined, value: string) => {
     const waiter = { wake: () => woken.push(`${namespace ?? "all"} ${value}`) };
-    const scope = { namespace, term: { id: "label app", isLabel: true, value, read: () => read } };
+    const scope = { namespace, term: { id: "label app", value, read: () => read } };
     list.add(waiter, scope);
     return () => list.remove(waiter, scope);
   };

@@ -12,6 +12,8 @@ import { ObjectTree } from "./object-tree.ts";
 const LABEL_INDEXES_MAX = 8;
 /** Bound: objects that are indexed between two looks at the time slice. */
 const SLICE_OBJECTS = 512;
+/** Bound: objects that are added in one step to those of a term's most frequent value. */
+const JOINED_OBJECTS_MAX = 4_096;
 
 /** The object has no such label, so no equality selects it. */
 export const ABSENT = Symbol("absent");
@@ -21,12 +23,12 @@ export const UNKNOWN = Symbol("unknown");
 /** What an object is indexed under. */
 export type IndexValue = string | typeof ABSENT | typeof UNKNOWN;
 
-/** One equality of a selector: no object with another value is selected. */
+/** One equality or `in` of a selector: no object with another value is selected. */
 export interface IndexTerm {
   /** Names what `read` reads; terms with the same id share an index. */
   readonly id: string;
   readonly isLabel: boolean;
-  readonly value: string;
+  readonly values: readonly string[];
   /** Never throws. */
   read(object: CachedObject): IndexValue;
 }
@@ -94,17 +96,20 @@ class ObjectIndex {
     if (tree?.size === 0) this.#trees.delete(value);
   }
 
-  candidates(value: string): ObjectTree {
-    const equal = this.#trees.get(value);
-    const unknown = this.#trees.get(UNKNOWN);
-    if (!equal || !unknown) return equal ?? unknown ?? ObjectTree.empty();
-    const [few, many] = equal.size < unknown.size ? [equal, unknown] : [unknown, equal];
-    const both = many.snapshot();
-    few.visit("", undefined, (key, object) => {
-      both.set(key, object);
-      return true;
-    });
-    return both;
+  /** Undefined if joining the objects of the values would take long. */
+  candidates(values: readonly string[]): ObjectTree | undefined {
+    const trees = [...values, UNKNOWN as IndexValue].flatMap((value) => this.#trees.get(value) ?? []);
+    const [largest = ObjectTree.empty(), ...others] = trees.sort((a, b) => b.size - a.size);
+    if (others.length === 0) return largest;
+    if (others.reduce((sum, { size }) => sum + size, 0) > JOINED_OBJECTS_MAX) return undefined;
+    const joined = largest.snapshot();
+    for (const other of others) {
+      other.visit("", undefined, (key, object) => {
+        joined.set(key, object);
+        return true;
+      });
+    }
+    return joined;
   }
 }
 
@@ -130,10 +135,10 @@ export class ObjectIndexes {
     return index.isBuilt ? undefined : index.built;
   }
 
-  /** The objects that the term may select, as of now; undefined without a complete index. */
+  /** The objects that the term may select, as of now; undefined if the list has to scan. */
   candidates(term: IndexTerm): ObjectTree | undefined {
     const index = this.#indexes.get(term.id);
-    return index?.isBuilt ? index.candidates(term.value) : undefined;
+    return index?.isBuilt ? index.candidates(term.values) : undefined;
   }
 
   /** After the change was made in the live tree. */

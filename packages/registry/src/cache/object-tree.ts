@@ -131,6 +131,20 @@ export class ObjectTree {
     return count;
   }
 
+  /** At most `max` objects of [start, end), evenly spaced. */
+  sample(start: string, end: string | undefined, max: number): CachedObject[] {
+    const count = this.count(start, end);
+    const step = Math.ceil(count / max);
+    const sample: CachedObject[] = [];
+    let at = chunkOf(this.#chunks, start);
+    let place = count === 0 ? 0 : lowerBound(this.#chunks[at]!.keys, start);
+    for (let passed = 0; passed < count; passed += step, place += step) {
+      while (place >= this.#chunks[at]!.keys.length) place -= this.#chunks[at++]!.keys.length;
+      sample.push(this.#chunks[at]!.objects[place]!);
+    }
+    return sample;
+  }
+
   #own(at: number): Chunk {
     const chunk = this.#chunks[at]!;
     if (chunk.epoch === this.#epoch) return chunk;

@@ -39,7 +39,7 @@ export interface EventPosition {
 export interface Scope {
   readonly namespace?: string;
   readonly key?: string;
-  readonly term?: IndexTerm;
+  readonly term?: Pick<IndexTerm, "id" | "read"> & { readonly value: string };
 }
 
 type Change = Pick<CacheEvent, "key" | "object" | "previous">;
@@ -70,7 +70,7 @@ export class WakeList {
 
   add(waiter: Waiter, scope: Scope): void {
     if (scope.key !== undefined) setOf(this.#byKey, scope.key).add(waiter);
-    else if (scope.term && this.#files(scope.term)) {
+    else if (scope.term && this.#files(scope.term.id)) {
       const { id, read, value } = scope.term;
       if (!this.#byTerm.has(id)) this.#byTerm.set(id, { read, byNamespace: new Map() });
       const { byNamespace } = this.#byTerm.get(id)!;
@@ -95,7 +95,7 @@ export class WakeList {
     return this.#all.delete(waiter);
   }
 
-  #files({ id }: IndexTerm): boolean {
+  #files(id: string): boolean {
     return this.#byTerm.size < TERMS_MAX || this.#byTerm.has(id);
   }
 
