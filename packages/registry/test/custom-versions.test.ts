@@ -1,65 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ManualClock } from "@quorate/base";
-import { builtinSchema } from "@quorate/kinds";
-import { type JsonObject, type KubernetesObject, parseFieldSelector } from "@quorate/object";
+import type { KubernetesObject } from "@quorate/object";
 import test, { type ExecutionContext } from "ava";
 import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
-import { afterTimeSlice, type ConvertObjects, type ListResult, ObjectInformer } from "../src/index.ts";
-import { FaultyKv } from "./support/faulty-kv.ts";
-import { configMap, context, openStores } from "./support/open-stores.ts";
+import { afterTimeSlice, type ConvertObjects, ObjectInformer } from "../src/index.ts";
+import { definition, dial, namesOf, open, selecting, text, version } from "./support/dials.ts";
+import { context } from "./support/open-stores.ts";
 import { WatchReader } from "./support/watch-reader.ts";
-
-const NAMES = { plural: "dials", singular: "dial", kind: "Dial", listKind: "DialList" };
-const text = (more: JsonObject = {}): JsonObject => ({ type: "string", ...more });
-
-function version(name: string, spec: JsonObject, storage = false): JsonObject {
-  const properties = { spec: { type: "object", default: {}, properties: spec } };
-  return { name, served: true, storage, schema: { openAPIV3Schema: { type: "object", properties } } };
-}
-
-function definition(versions: JsonObject[], conversion: JsonObject = { strategy: "None" }): KubernetesObject {
-  return {
-    kind: "CustomResourceDefinition",
-    apiVersion: "apiextensions.k8s.io/v1",
-    metadata: { name: "dials.example.com" },
-    spec: { group: "example.com", scope: "Namespaced", names: NAMES, versions, conversion },
-  };
-}
-
-async function open(t: ExecutionContext, given: KubernetesObject, convert?: ConvertObjects) {
-  const schema = builtinSchema();
-  const { stores, kv } = await openStores(t, { schema, ...(convert && { convert }) });
-  const crds = stores.store("apiextensions.k8s.io", "customresourcedefinitions");
-  const define = async (object: KubernetesObject) => {
-    const { name } = await crds.create(object, context(""));
-    await crds.update(
-      "",
-      name,
-      (current) => {
-        const conditions = [
-          { type: "Established", status: "True" },
-          { type: "NamesAccepted", status: "True" },
-        ];
-        current!.status = { acceptedNames: NAMES, conditions, storedVersions: ["v1"] };
-        return current!;
-      },
-      context("", "status"),
-    );
-    await stores.latest();
-  };
-  await define(given);
-  const dials = (name: string) => stores.storeOf(schema.findResource("example.com", name, "dials")!);
-  const change = (next: KubernetesObject) =>
-    crds.update("", "dials.example.com", (current) => ({ ...current!, spec: next.spec! }), context(""));
-  return { stores, kv, dials, change, define, crds };
-}
-
-const dial = (apiVersion: string, name: string, spec: JsonObject): KubernetesObject => ({
-  kind: "Dial",
-  apiVersion: `example.com/${apiVersion}`,
-  metadata: { name },
-  spec,
-});
 
 test("an object is shown in each version with its fields and defaults, and stored in one", async (t) => {
   const { dials } = await open(
@@ -258,9 +205,6 @@ for (const field of ["labels", "annotations"] as const) {
   });
 }
 
-const selecting = (fields: string) => ({ namespace: "ns", fieldSelector: parseFieldSelector(fields) });
-const namesOf = ({ items }: ListResult) => items.map(({ name }) => name);
-
 test("lists and deletions select by the fields that a webhook gives, and pages are full", async (t) => {
   const { dials, requested } = await openConverted(t);
   const create = (i: number) =>
@@ -302,35 +246,6 @@ test("a watch sees objects enter and leave a selection of fields that a webhook 
   t.deepEqual(await reader.until(5), [...expected, `MODIFIED y@${last}`, `DELETED y@${last + 1}`]);
 });
 
-test("a CRD that changes shows old objects as it says now, and new defaults end its watches", async (t) => {
-  const { dials, change, stores } = await open(
-    t,
-    definition([version("v1", { a: text(), b: text() }, true)]),
-  );
-  await dials("v1").create(dial("v1", "old", { a: "1", b: "2" }), context("ns"));
-  const reader = new WatchReader(await dials("v1").watch({ namespace: "", allowBookmarks: false }));
-  t.is((await reader.until(1)).length, 1);
-  await change(definition([version("v1", { a: text(), c: text({ default: "3" }) }, true)]));
-  await stores.latest();
-  t.deepEqual((await dials("v1").get("ns", "old")).decode().spec, { a: "1", c: "3" });
-  t.deepEqual(namesOf(await dials("v1").list(selecting("spec.c=3,spec.b="))), ["old"]);
-  t.is((await reader.until(2)).at(-1), "ERROR 410", "no event tells of the new default");
-});
-
-test("a watch ends once its CRD prunes a field, also one that was added while it ran", async (t) => {
-  const having = (spec: JsonObject) => definition([version("v1", spec, true)]);
-  const { dials, change, stores } = await open(t, having({ a: text() }));
-  const reader = new WatchReader(await dials("v1").watch({ namespace: "", allowBookmarks: false }));
-  await change(having({ a: text(), b: text() }));
-  await stores.latest();
-  const { revision } = await dials("v1").create(dial("v1", "x", { b: "2" }), context("ns"));
-  t.deepEqual(await reader.until(1), [`ADDED x@${revision}`]);
-  await change(having({ a: text() }));
-  await stores.latest();
-  await dials("v1").create(dial("v1", "y", {}), context("ns"));
-  t.is((await reader.until(2)).at(-1), "ERROR 410", "no event tells that x has lost b");
-});
-
 test("a field of another version, as admission may add it, is not stored", async (t) => {
   const versions = [version("v1", { a: text() }, true), version("v2", { b: text() })];
   const { dials } = await open(t, definition(versions));
@@ -338,41 +253,6 @@ test("a field of another version, as admission may add it, is not stored", async
     const made = await dials("v1").create(dial("v1", "x", { a: "1", b: "2" }), context("ns", "", { dryRun }));
     t.deepEqual(made.decode().spec, { a: "1" });
   }
-});
-
-test("a watch outlives a change of its CRD that keeps its version and defaults", async (t) => {
-  const spec = { a: text({ default: "1" }) };
-  const { dials, change, stores } = await open(t, definition([version("v1", spec, true)]));
-  const options = { namespace: "", allowBookmarks: false };
-  const reader = new WatchReader(await dials("v1").watch(options));
-  const stored = new WatchReader(await dials("v1").watch({ ...options, asStored: true }));
-  const added = version("v2", { b: text(), ...spec }, true);
-  await change(definition([version("v1", { b: text(), ...spec }), added]));
-  await stores.latest();
-  const first = await dials("v2").create(dial("v2", "first", {}), context("ns"));
-  await change(definition([{ ...version("v1", spec), served: false }, added]));
-  await stores.latest();
-  const second = await dials("v2").create(dial("v2", "second", {}), context("ns"));
-  t.deepEqual(await reader.until(2), [`ADDED first@${first.revision}`, "ERROR 404"]);
-  t.is((await stored.until(2)).at(-1), `ADDED second@${second.revision}`);
-});
-
-test("a watch ends with its CRD, also of a version that was idle while others changed", async (t) => {
-  const given = definition([version("v1", {}, true), version("v2", {})]);
-  const { dials, stores, define, crds } = await open(t, given);
-  await dials("v2").list({ namespace: "" });
-  const metadata = { name: "dials.example.org" };
-  await define({
-    ...definition([version("v1", {}, true)]),
-    metadata,
-    spec: { ...given.spec, group: "example.org" },
-  });
-  const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));
-  await crds.delete("", "dials.example.com", {}, context(""));
-  const free = (old?: KubernetesObject) => ({ ...old!, metadata: { ...old!.metadata, finalizers: [] } });
-  await crds.update("", "dials.example.com", free, context(""));
-  await stores.latest();
-  t.regex((await reader.until(1))[0]!, /^ERROR/);
 });
 
 test("defaults that multiply are rejected, and a watch is told so", async (t) => {
@@ -387,48 +267,6 @@ test("defaults that multiply are rejected, and a watch is told so", async (t) =>
   await t.throwsAsync(dials("v1").get("ns", "old"), { message: /add more than 8 MiB/ });
   const reader = new WatchReader(await dials("v1").watch({ namespace: "", allowBookmarks: false }));
   t.regex((await reader.until(1))[0]!, /^ERROR/);
-});
-
-resourceStoreContract<ExecutionContext>({
-  name: "a version that is not the stored one",
-  test,
-  open: async (t) => (await open(t, definition([version("v1", {}, true), version("v2", {})]))).dials("v2"),
-});
-
-const removeDefinition = async ({ crds, stores }: Awaited<ReturnType<typeof open>>) => {
-  await crds.delete("", "dials.example.com", {}, context(""));
-  const release = (crd?: KubernetesObject) => ({ ...crd!, metadata: { ...crd!.metadata, finalizers: [] } });
-  await crds.update("", "dials.example.com", release, context(""));
-  await stores.latest();
-};
-
-test("a watcher gets the last deletions before the 404 of a deleted CRD", async (t) => {
-  const server = await open(t, definition([version("v1", {}, true)]));
-  const dials = server.dials("v1");
-  const { revision } = await dials.create(dial("v1", "one", {}), context("ns"));
-  const options = { namespace: "", allowBookmarks: false, resourceVersion: String(revision) };
-  const reader = new WatchReader(await dials.watch(options));
-  await dials.delete("ns", "one", {}, context("ns"));
-  await removeDefinition(server);
-  await nextTurn();
-  t.deepEqual(reader.take(), [`DELETED one@${revision + 1}`, "ERROR 404"]);
-});
-
-test("a watch that is opening while its CRD is deleted ends with a 404", async (t) => {
-  const server = await open(t, definition([version("v1", {}, true)]));
-  const dials = server.dials("v1");
-  const { revision } = await dials.list({ namespace: "" });
-  // It waits for the first revision after the CRD's removal.
-  const resourceVersion = String(revision + 3);
-  const opening = dials.watch({
-    namespace: "",
-    allowBookmarks: false,
-    sendInitialEvents: true,
-    resourceVersion,
-  });
-  await removeDefinition(server);
-  await server.stores.store("", "configmaps").create(configMap("a"), context("ns"));
-  t.deepEqual(new WatchReader(await opening).take(), ["ERROR 404"]);
 });
 
 test("an informer is not caught up while its objects wait for the conversion webhook", async (t) => {
@@ -449,57 +287,8 @@ test("an informer is not caught up while its objects wait for the conversion web
   t.is(seen, 250);
 });
 
-test("a member that lags while a CRD is created again with another scope gets a new cache", async (t) => {
-  const namespaced = definition([version("v1", {}, true)]);
-  const server = await open(t, { ...namespaced, spec: { ...namespaced.spec, scope: "Cluster" } });
-  const faulty = FaultyKv.over(server.kv);
-  const { stores, clock } = await openStores(t, { schema: builtinSchema(), through: () => faulty });
-  await stores.store("example.com", "dials").list({ namespace: "" });
-  faulty.cutWatches();
-  await removeDefinition(server);
-  await server.define(namespaced);
-  await server.dials("v1").create(dial("v1", "one", {}), context("ns"));
-  clock.advance(100);
-  await stores.latest();
-  const [first] = (await stores.store("example.com", "dials").list({ namespace: "ns" })).items;
-  t.deepEqual([first?.namespace, first?.name], ["ns", "one"]);
-});
-
-test("a request from before a CRD's re-creation in another scope finds no store", async (t) => {
-  const namespaced = definition([version("v1", {}, true)]);
-  const server = await open(t, { ...namespaced, spec: { ...namespaced.spec, scope: "Cluster" } });
-  const { resource } = server.dials("v1");
-  await removeDefinition(server);
-  await server.define(namespaced);
-  await server.dials("v1").list({ namespace: "" });
-  t.like(
-    t.throws(() => server.stores.storeOf(resource)),
-    { status: { code: 404 } },
-  );
-});
-
-test("a CRD keeps its kind when the one that had it before is forgotten later", async (t) => {
-  const server = await open(t, definition([version("v1", {}, true)]));
-  const { resource } = server.dials("v1");
-  const [schema, successor] = [builtinSchema(), { ...resource, resource: "knobs" }];
-  schema.setCrdResources("dials.example.com", [resource]);
-  schema.setCrdResources("knobs.example.com", [successor]);
-  schema.setCrdResources("dials.example.com", []);
-  t.is(schema.findResourceOfKind("example.com", "v1", resource.kind), successor);
-});
-
-test("a CRD does not replace a built-in resource in another version either", async (t) => {
-  const { resource } = (await open(t, definition([version("v1", {}, true)]))).dials("v1");
-  const schema = builtinSchema();
-  const roles = { group: "rbac.authorization.k8s.io", version: "v9", resource: "clusterroles" };
-  schema.setCrdResources("clusterroles.rbac.authorization.k8s.io", [{ ...resource, ...roles }]);
-  t.deepEqual([...schema.crdResources()], []);
-});
-
-test("a selectable field that holds an object, from an earlier schema, is empty", async (t) => {
-  const { resource } = (await open(t, definition([version("v1", {}, true)]))).dials("v1");
-  t.is(
-    resource.customKind!.fieldText(() => ({ toString: "x" }) as never, "spec.ref"),
-    "",
-  );
+resourceStoreContract<ExecutionContext>({
+  name: "a version that is not the stored one",
+  test,
+  open: async (t) => (await open(t, definition([version("v1", {}, true), version("v2", {})]))).dials("v2"),
 });
