@@ -54,7 +54,7 @@ const SECURITY = {
 export class OpenApiV2Writer {
   readonly #schema: SchemaRegistry;
   readonly #format: V2Format;
-  /** Slices of the last document. They are most of its bytes, and a change of a CRD replaces only its kinds. */
+  /** Slices of the last document. They are most of it, and a change of a CRD replaces only its kinds. */
   readonly #customModels = new WeakMap<CustomKind, Buffer>();
 
   constructor(schema: SchemaRegistry, format: V2Format) {

@@ -25,8 +25,8 @@ export type WriterImports = { readonly structWriterOf: (struct: ProtoPlan) => St
 >;
 
 /**
- * From so many fields on, an object's keys are gone through instead. The nodes of a CRD's schema have a few of
- * 44 fields, in too many shapes for V8 to find out quickly that one is absent.
+ * From so many fields on, an object's keys are gone through instead. The nodes of a CRD's schema have a few
+ * of 44 fields, in too many shapes for V8 to find out quickly that one is absent.
  */
 const WIDE_FIELDS_MIN = 44;
 
