@@ -121,6 +121,8 @@ test("a stored Event becomes one of events.k8s.io without being decoded, with th
     const message = kind.messageFromStorage!(stored);
     t.deepEqual(message, encodeMessage(schema.typeOf(gvk), expected as unknown as JsonObject, resolve));
     t.is(events!.peekJson(message).toString(), goJson(expected));
+    const field99 = Buffer.from([0x98, 0x06, 0x01]);
+    t.deepEqual(kind.messageFromStorage!(Buffer.concat([stored, field99])), message);
   }
 });
 
