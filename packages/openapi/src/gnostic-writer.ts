@@ -162,6 +162,5 @@ export function* namedSlices(
     named(writer, field, name, () => inner(writer, 2, value as JsonValue));
     yield;
   }
-  writer.unsigned(writer.length - before);
-  tag(writer, number, LENGTH_DELIMITED);
+  fieldHead(writer, number, writer.length - before);
 }

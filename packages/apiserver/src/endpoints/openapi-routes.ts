@@ -4,7 +4,14 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type JsonObject, notAcceptable, objectJson, parseJson, resourceNotFound } from "@quorate/object";
+import {
+  type JsonObject,
+  notAcceptable,
+  objectJson,
+  parseJson,
+  resourceNotFound,
+  type Steps,
+} from "@quorate/object";
 import {
   type AggregatedSpec,
   loadDescriptions,
@@ -161,7 +168,7 @@ export class OpenApiRoutes {
     const pieces = openApiV3Text(this.#schema, descriptions, name.slice("v3/".length));
     // Its CRD was deleted since the request began.
     if (pieces === undefined) throw resourceNotFound();
-    return finish(CachedDocument.inSteps(await join(pieces), "application/json"));
+    return finish(jsonDocument(pieces));
   }
 
   async #makeProtobuf(name: string): Promise<CachedDocument> {
@@ -185,8 +192,8 @@ export class OpenApiRoutes {
         const pieces = openApiV3Text(this.#schema, descriptions, path);
         // Its CRD was deleted while earlier documents were built.
         if (pieces === undefined) continue;
-        hashed = { resources, hash: new CachedDocument(await join(pieces), "application/json").hash };
-        // Most documents are too small for `join` to let other work run.
+        hashed = { resources, hash: (await finish(jsonDocument(pieces))).hash };
+        // Most documents are too small for `finish` to let other work run.
         await nextTurn();
       }
       hashes.set(path, hashed);
@@ -208,16 +215,13 @@ function areSame(some: readonly unknown[], others: readonly unknown[]): boolean 
   return some.length === others.length && some.every((one, i) => one === others[i]);
 }
 
-async function join(pieces: Iterable<string>): Promise<Buffer> {
+function* jsonDocument(pieces: Iterable<string>): Steps<CachedDocument> {
   const buffers: Buffer[] = [];
-  let sliceStart = performance.now();
   for (const piece of pieces) {
     buffers.push(Buffer.from(piece));
-    if (performance.now() - sliceStart < SLICE_MS) continue;
-    await nextTurn();
-    sliceStart = performance.now();
+    yield;
   }
-  return Buffer.concat(buffers);
+  return yield* CachedDocument.inSteps(Buffer.concat(buffers), "application/json");
 }
 
 /** Runs an incremental build to its result. */
