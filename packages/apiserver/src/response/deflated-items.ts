@@ -181,10 +181,16 @@ function* lookAhead(pieces: Iterable<Piece>): Generator<Piece> {
   for (const piece of pieces) {
     const wasPending = piece.deflated instanceof Promise;
     ahead.push({ piece, wasPending });
-    if (wasPending) [pending, pendingBytes] = [pending + 1, pendingBytes + piece.length];
+    if (wasPending) {
+      pending++;
+      pendingBytes += piece.length;
+    }
     while (pending === STREAMS_MAX || pendingBytes >= PENDING_BYTES_MAX || ahead.length === AHEAD_MAX) {
       const first = ahead.shift()!;
-      if (first.wasPending) [pending, pendingBytes] = [pending - 1, pendingBytes - first.piece.length];
+      if (first.wasPending) {
+        pending--;
+        pendingBytes -= first.piece.length;
+      }
       yield first.piece;
     }
   }
