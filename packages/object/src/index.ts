@@ -220,4 +220,5 @@ export {
   parseDuration,
   parseTime,
   shortHumanDuration,
+  ZERO_TIME,
 } from "./times.ts";

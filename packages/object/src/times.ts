@@ -5,8 +5,9 @@
 import { lookupTable } from "@quorate/base";
 
 const DAY_MS = 86_400_000;
-/** 0001-01-01T00:00:00Z: what a Go program writes for a time that is not set. */
-const ZERO_TIME_MS = -62_135_596_800_000;
+/** What a Go program writes for a time that is not set. */
+export const ZERO_TIME = "0001-01-01T00:00:00Z";
+const ZERO_TIME_MS = Date.parse(ZERO_TIME);
 
 function pad(value: number, digits = 2): string {
   return String(value).padStart(digits, "0");

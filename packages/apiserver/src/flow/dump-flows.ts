@@ -2,7 +2,7 @@
  * kube-apiserver's APF debug dumps: comma-separated values in aligned columns, one table for levels, queues
  * and requests each. Those of several processes are concatenated.
  */
-import { formatMicroTime } from "@quorate/object";
+import { formatMicroTime, ZERO_TIME } from "@quorate/object";
 import type { FlowView, ShownRequest } from "./flow-view.ts";
 
 /** The minimum column width. */
@@ -113,7 +113,7 @@ export function dumpRequests(views: readonly FlowView[], withDetails: boolean): 
       request.initialSeats,
       request.finalSeats,
       `${request.extraMs / MS_PER_SECOND}s`,
-      request.startedAt === undefined ? "0001-01-01T00:00:00Z" : formatMicroTime(request.startedAt),
+      request.startedAt === undefined ? ZERO_TIME : formatMicroTime(request.startedAt),
       ...(withDetails ? detailsOf(request) : []),
     ]),
   );

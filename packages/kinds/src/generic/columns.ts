@@ -2,7 +2,7 @@
  * Building blocks of printer columns: a printer returns the cells of one object in column order. The
  * placeholders for absent values are kube-apiserver's: `<none>`, `<unset>`, `<unknown>`.
  */
-import { ageOf, type KubernetesObject } from "@quorate/object";
+import { ageOf, type KubernetesObject, ZERO_TIME } from "@quorate/object";
 import type { PodSpec } from "@quorate/schema/api/core/v1";
 
 /** The cells of one object; `nowMs` (since the epoch) is what ages are counted to. */
@@ -65,7 +65,7 @@ export const nameAndAgeCells: CellPrinter = (object, nowMs) => [nameOf(object), 
 
 /** Compat: a bookmark has no creation time, and shows Go's zero time. */
 export function createdAtCell({ metadata }: KubernetesObject): string {
-  return metadata.creationTimestamp ?? "0001-01-01T00:00:00Z";
+  return metadata.creationTimestamp ?? ZERO_TIME;
 }
 
 /** Name and Created At: what a kind without columns of its own shows. */

@@ -11,6 +11,7 @@ import {
   parseDuration,
   rawExtensionText,
   sharedFieldSetText,
+  ZERO_TIME,
 } from "@quorate/object";
 import { parseInstant } from "../decode/time-text.ts";
 import * as plan from "../decode/type-plan.ts";
@@ -25,8 +26,6 @@ const TAG_2_BYTES = 0x12;
 const TAG_3_BYTES = 0x1a;
 const TAG_1_VARINT = 0x08;
 const TAG_2_VARINT = 0x10;
-/** Where kube-apiserver's zero time would be: written as an empty message. */
-const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 const structWriters = new WeakMap<ProtoPlan, StructWriter>();
 
