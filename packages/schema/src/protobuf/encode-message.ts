@@ -144,6 +144,7 @@ function writeMessage(writer: BackwardWriter, of: ProtoValue, value: JsonValue |
   }
 }
 
+/** The zero time is an empty message, as kube-apiserver writes it. */
 function writeTime(writer: BackwardWriter, value: JsonValue | undefined): void {
   const instant = typeof value === "string" && value !== ZERO_TIME ? parseInstant(value) : undefined;
   if (instant === undefined) return;
