@@ -6,7 +6,7 @@
  * pre-vote and check-quorum as in etcd-io/raft, asynchronous storage writes as the only mode.
  */
 import type { Random } from "@quorate/base";
-import { changedConf, encodeConfChange, isJoint } from "./conf-change.ts";
+import { changedConf, encodeConfChange, isJoint, leavesJoint } from "./conf-change.ts";
 import { Core, EMPTY } from "./core.ts";
 import { handleVoteRequest, holdsLease, hup } from "./election.ts";
 import {
@@ -188,9 +188,19 @@ export class Raft {
    * a leader that it was forwarded to appends an empty entry in its place then.
    */
   proposeConfChange(change: ConfChange): ProposeResult {
-    const data = encodeConfChange(change);
-    if (this.#core.role === "leader" && !mayProposeConfChange(this.#core, data)) return "dropped";
-    return this.#propose([{ type: "conf", data }]);
+    const core = this.#core;
+    if (core.role === "leader" && !mayProposeConfChange(core, leavesJoint(change))) return "dropped";
+    return this.#propose([{ type: "conf", data: encodeConfChange(change) }]);
+  }
+
+  /**
+   * Whether this leader would drop a new configuration change for now: it has yet to apply an earlier one or
+   * the entries from before its term, is in a joint configuration, or transfers the leadership.
+   */
+  get defersConfChanges(): boolean {
+    const core = this.#core;
+    if (core.role !== "leader") return false;
+    return !mayProposeConfChange(core, false) || core.transferee !== NO_MEMBER;
   }
 
   #propose(drafts: { readonly type: "normal" | "conf"; readonly data: Uint8Array }[]): ProposeResult {

@@ -46,7 +46,8 @@ export function propose(core: Core, drafts: readonly Pick<Entry, "type" | "data"
   const checked = drafts.map((draft, at) => {
     if (draft.type !== "conf") return draft;
     const index = core.log.lastIndex + at + 1;
-    if (!mayProposeConfChange(core, draft.data)) return { type: "normal" as const, data: EMPTY };
+    const isLeavingJoint = leavesJoint(decodeConfChange(draft.data));
+    if (!mayProposeConfChange(core, isLeavingJoint)) return { type: "normal" as const, data: EMPTY };
     core.pendingConfIndex = index;
     return draft;
   });
@@ -58,10 +59,9 @@ export function propose(core: Core, drafts: readonly Pick<Entry, "type" | "data"
 /**
  * One configuration change at a time, and a joint configuration is left before anything else (section 4.3).
  */
-export function mayProposeConfChange(core: Core, data: Uint8Array): boolean {
+export function mayProposeConfChange(core: Core, isLeavingJoint: boolean): boolean {
   if (core.pendingConfIndex > core.log.applied) return false;
-  const leaving = leavesJoint(decodeConfChange(data));
-  return isJoint(core.conf) === leaving;
+  return isJoint(core.conf) === isLeavingJoint;
 }
 
 function appended(core: Core, message: Message): void {

@@ -149,10 +149,12 @@ export function wireReplica(
   const ages = new ConnectionAges(isConnected, clock.now());
   const changes = new MemberChanges({
     raft,
+    clock,
     membership,
     self,
     isConnected,
     wake,
+    waitMs: times.requestTimeoutMs / 2,
     strict: options.strictReconfigCheck ?? true,
     isStable: (member) => ages.isConnectedFor(member, options.healthIntervalMs ?? 0),
   });

@@ -110,6 +110,48 @@ test("a member is replaced at its address within the second in which it was adde
   t.not((await membership.replace(id, learner)).id, id);
 });
 
+test("a change that follows a replacement or a leadership transfer at once waits for it", async (t) => {
+  const cluster = await TestCluster.start(3);
+  t.teardown(() => cluster.stop());
+  const { replica, id: leader } = await cluster.leader();
+  await cluster.until(() => replica.status().members.every(({ name }) => name !== ""), "names");
+  await change(cluster, "add-learner", 4n);
+  const peerUrls = ["https://m5:1"];
+  await Promise.all([
+    replica.callLeader({ op: "replace-member", leaving: 4n, member: 5n, peerUrls, asLearner: true }),
+    replica.callLeader({ op: "change-members", change: "remove", member: 5n, peerUrls: [] }),
+  ]);
+  t.deepEqual([...replica.state.membership.ids()], [1n, 2n, 3n]);
+  const next = cluster.running.find(({ id }) => id !== leader)!;
+  await Promise.all([
+    replica.callLeader({ op: "move-leader", member: next.id }),
+    replica.callLeader({ op: "change-members", change: "add-learner", member: 6n, peerUrls }),
+  ]);
+  t.true(next.replica.state.membership.isLearner(6n));
+});
+
+test("a change that has waited is validated against the one before it", async (t) => {
+  const cluster = await TestCluster.start(1);
+  t.teardown(() => cluster.stop());
+  await cluster.leader();
+  const first = change(cluster, "add-learner", 2n);
+  await t.throwsAsync(change(cluster, "add-learner", 2n), { code: "MEMBER_EXISTS" });
+  await first;
+});
+
+test("a change is refused in time if the one before it can't be committed", async (t) => {
+  const cluster = await TestCluster.start(1, { electionMs: 60_000, requestTimeoutMs: 1000 });
+  t.teardown(() => cluster.stop());
+  const { replica } = await cluster.leader();
+  await cluster.until(() => replica.status().members[0]!.name !== "", "its name");
+  // The second voter never starts.
+  await change(cluster, "add", 2n);
+  const remove = () => change(cluster, "remove", 2n);
+  const first = t.throwsAsync(remove(), { code: "TIMEOUT" });
+  await t.throwsAsync(remove(), { code: "CONF_CHANGE_PENDING" });
+  await first;
+});
+
 test("the only voter is not replaced by a learner", async (t) => {
   const cluster = await TestCluster.start(1);
   t.teardown(() => cluster.stop());

@@ -3,7 +3,7 @@
  * and resolved when applied here. A joint consensus change resolves when the joint configuration is left,
  * which Raft does itself, under the next leader if necessary.
  */
-import { CodedError } from "@quorate/base";
+import { type Clock, CodedError, sleepOn } from "@quorate/base";
 import { checkUrlsAreFree, kvError } from "@quorate/mvcc";
 import {
   type ConfChange,
@@ -23,6 +23,9 @@ export interface MemberChangesOptions {
   readonly self: MemberId;
   readonly membership: () => MemberBook;
   readonly raft: Raft;
+  readonly clock: Clock;
+  /** How long a change waits for the one before it. */
+  readonly waitMs: number;
   /** Whether changes that would endanger the quorum are rejected. */
   readonly strict: boolean;
   readonly isConnected: (member: MemberId) => boolean;
@@ -36,6 +39,7 @@ type ReplaceCall = LeaderCall & { op: "replace-member" };
 
 /** A learner may vote once its log holds this share of the leader's (etcd's readiness). */
 const CAUGHT_UP_SHARE = 0.9;
+const LOOK_MS = 10;
 
 function refused(code: string, message: string): CodedError {
   return new CodedError(code, message);
@@ -56,7 +60,11 @@ export class MemberChanges {
 
   /** Resolves when the change is applied here. Rejects with MEMBER_EXISTS, MEMBER_NOT_FOUND, ... */
   async carryOut(call: ChangeCall | ReplaceCall): Promise<void> {
-    const { raft } = this.#options;
+    const { raft, clock, waitMs } = this.#options;
+    // A follower may acknowledge a change before the leader has applied it or left its joint configuration.
+    // The client's next change waits for that, and is validated afterwards.
+    const end = clock.now() + waitMs;
+    while (raft.defersConfChanges && clock.now() < end) await sleepOn(clock, LOOK_MS);
     // Safety: callers learn a turn later that this member was deposed. Raft would forward the change to the
     // new leader, validated against a stale membership.
     if (raft.head.role !== "leader") throw refused("NOT_LEADER", "this member is not the leader");
