@@ -133,10 +133,13 @@ test("a change that follows a replacement or a leadership transfer at once waits
 test("a change that has waited is validated against the one before it", async (t) => {
   const cluster = await TestCluster.start(1);
   t.teardown(() => cluster.stop());
-  await cluster.leader();
+  const { replica } = await cluster.leader();
   const first = change(cluster, "add-learner", 2n);
   await t.throwsAsync(change(cluster, "add-learner", 2n), { code: "MEMBER_EXISTS" });
   await first;
+  const membership = new ClusterMembership(replica, { learnersMax: 2 });
+  const add = (host: string) => membership.add({ peerUrls: [`https://${host}:1`], isLearner: true });
+  await Promise.all([add("a"), t.throwsAsync(add("b"), { code: "TOO_MANY_LEARNERS" })]);
 });
 
 test("a change is refused in time if the one before it can't be committed", async (t) => {

@@ -19,6 +19,8 @@ export type LeaderCall =
       readonly change: "add" | "add-learner" | "promote" | "remove";
       readonly member: bigint;
       readonly peerUrls: readonly string[];
+      /** The caller's --max-learners; absent: no limit. */
+      readonly learnersMax?: number | undefined;
     }
   /** Atomically adds one member and removes another, through joint consensus. */
   | {

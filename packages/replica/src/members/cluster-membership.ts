@@ -20,6 +20,7 @@ import type { LeaderCall } from "../leader/leader-calls.ts";
 import type { Replica } from "../replica.ts";
 import { memberIdOf } from "./member-attributes.ts";
 import type { MemberBook, MemberView } from "./member-book.ts";
+import { checkLearnerLimit } from "./reconfig-check.ts";
 
 type MembershipCall = Extract<LeaderCall, { op: "change-members" | "replace-member" }>;
 
@@ -37,12 +38,12 @@ const LOOK_MS = 5;
 /** The members, by the leader's calls and the applied state. */
 export class ClusterMembership implements Membership {
   readonly #replica: Replica;
-  readonly #learnersMax: number;
+  readonly #learnersMax: number | undefined;
   readonly #idOf: (peerUrls: readonly string[]) => MemberId;
 
   constructor(replica: Replica, options: ClusterMembershipOptions = {}) {
     this.#replica = replica;
-    this.#learnersMax = options.learnersMax ?? Number.POSITIVE_INFINITY;
+    this.#learnersMax = options.learnersMax;
     this.#idOf = options.idOf ?? ((peerUrls) => this.#freshId(peerUrls));
   }
 
@@ -53,13 +54,12 @@ export class ClusterMembership implements Membership {
 
   async add({ peerUrls, isLearner }: NewMember, options: CallOptions = {}): Promise<MemberStatus> {
     checkPeerUrls(peerUrls);
-    const learners = this.#book.list().filter((member) => member.isLearner);
-    if (isLearner && learners.length >= this.#learnersMax) {
-      throw new CodedError("TOO_MANY_LEARNERS", `the cluster has ${learners.length} learners already`);
-    }
+    const learnersMax = this.#learnersMax;
+    // Compat: a leader of an earlier release does not check it.
+    if (isLearner) checkLearnerLimit(this.#book.list(), learnersMax);
     const member = this.#idOf(peerUrls);
     const change = isLearner ? "add-learner" : "add";
-    const call = { op: "change-members", change, member, peerUrls } as const;
+    const call = { op: "change-members", change, member, peerUrls, learnersMax } as const;
     await this.#change(call, (book) => book.find(member) !== undefined, options);
     return { id: member, name: "", peerUrls, clientUrls: [], isLearner };
   }

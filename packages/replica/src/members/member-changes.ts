@@ -16,7 +16,13 @@ import {
 } from "@quorate/raft";
 import type { LeaderCall } from "../leader/leader-calls.ts";
 import { encodeMemberContext, type MemberBook, type MemberView } from "./member-book.ts";
-import { checkAddition, checkPromotion, checkRemoval, type ReconfigView } from "./reconfig-check.ts";
+import {
+  checkAddition,
+  checkLearnerLimit,
+  checkPromotion,
+  checkRemoval,
+  type ReconfigView,
+} from "./reconfig-check.ts";
 
 /** What the changes need of the replica. */
 export interface MemberChangesOptions {
@@ -114,6 +120,7 @@ export class MemberChanges {
     const step = (type: ConfChangeType): ConfChange["steps"] => [{ type, member: call.member }];
     if (call.change === "add" || call.change === "add-learner") {
       this.#checkNew(call, membership.list());
+      if (call.change === "add-learner") checkLearnerLimit(membership.list(), call.learnersMax);
       this.#check((view) => checkAddition(view, call.change === "add-learner"));
       const type = call.change === "add" ? "add-voter" : "add-learner";
       return { steps: step(type), context: contextOf(call) };

@@ -56,6 +56,13 @@ export function checkAddition(view: ReconfigView, asLearner: boolean): void {
   if (!isSafe) throw unhealthy(down);
 }
 
+/** Before a learner is added, also without the strict check. Throws TOO_MANY_LEARNERS. */
+export function checkLearnerLimit(members: readonly MemberView[], learnersMax: number | undefined): void {
+  const learners = members.filter(({ isLearner }) => isLearner).length;
+  if (learnersMax === undefined || learners < learnersMax) return;
+  throw new CodedError("TOO_MANY_LEARNERS", `the cluster has ${learners} learners already`);
+}
+
 /** Before a learner becomes a voter. Throws NOT_ENOUGH_STARTED. */
 export function checkPromotion(view: ReconfigView, member: MemberView): void {
   const voters = votersOf(view);
