@@ -9,5 +9,5 @@ export type { ManifestDocument } from "./manifests/read-manifests.ts";
 export type { ManifestSources } from "./manifests/static-manifests.ts";
 export { ADMISSION_PLUGINS, chosenPlugins } from "./plugin-names.ts";
 export { addExtendedResources } from "./plugins/limits/extended-resource-usage.ts";
-export { isInScope } from "./plugins/limits/quota-scopes.ts";
+export { isInScope, scopesOf } from "./plugins/limits/quota-scopes.ts";
 export { usageOf } from "./plugins/limits/quota-usage.ts";

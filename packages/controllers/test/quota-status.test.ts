@@ -133,7 +133,24 @@ test("a quota with a VolumeAttributesClass scope counts the claims of that class
   await untilUsed("gold", { "requests.storage": "1Gi" });
 });
 
-test("a revision is decoded once however often it is counted, and equal usages are shared", async (t) => {
+test("a deletion soon after a count waits for the next, by the number of objects", async (t) => {
+  const { plane, untilUsed } = await startedPlane(t);
+  plane.clock.now = () => 0;
+  await Promise.all(Array.from({ length: 20 }, (_, i) => createPod(plane, `p${i}`, "250m")));
+  await plane.create("", "resourcequotas", quotaOf("all", { hard: { cpu: "10" } }));
+  await untilUsed("all", { cpu: "5" });
+  const delays: number[] = [];
+  const setTimer = plane.clock.setTimer.bind(plane.clock);
+  plane.clock.setTimer = (delayMs, fire) => {
+    delays.push(delayMs);
+    return setTimer(delayMs, fire);
+  };
+  await plane.store("", "pods").delete(NAMESPACE, "p0", {}, serverContext(plane.clock, NAMESPACE));
+  await untilUsed("all", { cpu: "4750m" });
+  t.true(delays.includes(2));
+});
+
+test("a revision is decoded once for all counts and quotas, and equal usages are shared", async (t) => {
   const plane = await controlPlane(t);
   let decodes = 0;
   const pods = (await Promise.all(["a", "b"].map((name) => createPod(plane, name, "1")))).map((pod) => {
@@ -143,8 +160,8 @@ test("a revision is decoded once however often it is counted, and equal usages a
     };
     return { decodeSparsely } as StoredObject;
   });
-  const measure = usageMeter(quotaOf("all", {}), plane.store("", "pods").resource);
-  const usages = new Set([...pods, ...pods].map(measure));
+  const meters = ["a", "b"].map((name) => usageMeter(quotaOf(name, {}), plane.store("", "pods").resource));
+  const usages = new Set(meters.flatMap((measure) => [...pods, ...pods].map(measure)));
   t.is(decodes, 2);
   t.deepEqual(
     [...usages].map(({ resources }) => String(resources.get("requests.cpu"))),

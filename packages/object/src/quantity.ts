@@ -144,6 +144,11 @@ export class Quantity {
     return new Quantity(this.#at(scale) + other.#at(scale), scale, format);
   }
 
+  /** The sum of `count` of these. */
+  times(count: number): Quantity {
+    return new Quantity(this.unscaled * BigInt(count), this.scale, this.format);
+  }
+
   negate(): Quantity {
     return new Quantity(-this.unscaled, this.scale, this.format);
   }
@@ -200,7 +205,7 @@ export class Quantity {
 
   /** The unscaled value at a scale that is not smaller than this one's. */
   #at(scale: number): bigint {
-    return this.unscaled * pow10(scale - this.scale);
+    return scale === this.scale ? this.unscaled : this.unscaled * pow10(scale - this.scale);
   }
 
   #rounded(scale: number): bigint {

@@ -13,7 +13,13 @@ import {
   Quantity,
   stringMapIn,
 } from "@quorate/object";
-import { ObjectInformer, ObjectLookup, type StoredObject, timeSliced } from "@quorate/registry";
+import {
+  afterTimeSlice,
+  ObjectInformer,
+  ObjectLookup,
+  type StoredObject,
+  timeSliced,
+} from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
@@ -27,6 +33,11 @@ const RESYNC_MS = 300_000;
 const RECHECK_MS = 10_000;
 /** Admission has already charged new objects, so they are counted in batches. */
 const NEW_OBJECTS_MS = 1_000;
+/**
+ * Bound: a count takes time for each object, so a steady stream of deletions starts one only every
+ * millisecond for so many objects, up to NEW_OBJECTS_MS.
+ */
+const OBJECTS_PER_MS = 10;
 const CONCURRENCY = 5;
 
 interface TrackedQuota {
@@ -39,6 +50,9 @@ interface TrackedQuota {
   surplus?: Surplus | undefined;
   /** By counted resource. */
   counted: Map<string, UsageMeter>;
+  /** When the last count began, and how many objects the last finished one has read. */
+  countedAtMs: number;
+  objects: number;
 }
 
 /** See the file's comment. */
@@ -97,7 +111,7 @@ export class QuotaStatus implements Controller {
       tracked.used = used;
       return;
     }
-    quotas.set(name, { identity, used, released: new Map(), counted: new Map() });
+    quotas.set(name, { identity, used, released: new Map(), counted: new Map(), countedAtMs: 0, objects: 0 });
     this.#quotas.set(namespace, quotas);
     this.#queue?.add(`${namespace}/${name}`);
   }
@@ -166,9 +180,16 @@ export class QuotaStatus implements Controller {
       else if (object === undefined || measure(object).text !== measure(previous).text) {
         const left = object === undefined ? new Map() : measure(object).resources;
         addAll(quota.released, excessOver(measure(previous).resources, left));
-        this.#queue?.add(key);
+        this.#countSoon(key, quota);
       }
     }
+  }
+
+  #countSoon(key: string, { countedAtMs, objects }: TrackedQuota): void {
+    const pauseMs = Math.min(NEW_OBJECTS_MS, Math.floor(objects / OBJECTS_PER_MS));
+    const leftMs = countedAtMs + pauseMs - this.#context.clock.now();
+    if (leftMs > 0) this.#queue?.addAfter(`${key}/released`, leftMs);
+    else this.#queue?.add(key);
   }
 
   async #sync(key: string): Promise<number | undefined> {
@@ -189,6 +210,7 @@ export class QuotaStatus implements Controller {
     const known = sources.filter(([, resources]) => resources.length > 0).map(([one]) => one);
     const released = new Map(tracked.released);
     const begunAtMs = clock.now();
+    tracked.countedAtMs = begunAtMs;
     const counted = new Set(sources.flatMap(([, resources]) => resources));
     const { total: all, failures } = await this.#count(quota, tracked, counted);
     const total: Resources = new Map();
@@ -227,31 +249,51 @@ export class QuotaStatus implements Controller {
     tracked.counted = new Map([...resources].map((one) => [qualifiedName(one), meterOf(one)]));
     const total: Resources = new Map();
     const failures = new Map<ResourceTable, unknown>();
+    let objects = 0;
     for (const resource of resources) {
       try {
-        addAll(total, await this.#usageOf(resource, namespace, meterOf(resource)));
+        const items = await this.#list(resource, namespace);
+        objects += items.length;
+        addAll(total, await this.#usageOf(items, resource, meterOf(resource)));
       } catch (error) {
         failures.set(resource, error);
       }
     }
+    tracked.objects = objects;
     return { total, failures };
   }
 
-  async #usageOf(resource: ResourceTable, namespace: string, measure: UsageMeter): Promise<Resources> {
-    const { stores, clock } = this.#context;
+  async #list(resource: ResourceTable, namespace: string): Promise<readonly StoredObject[]> {
     // The watch begins before the list, so that no deletion falls between them.
     await this.#watch(resource).untilCaughtUp();
-    const store = stores.store(resource.group, resource.resource);
-    const { items } = await store.list({ namespace, asStored: true });
+    const store = this.#context.stores.store(resource.group, resource.resource);
+    return (await store.list({ namespace, asStored: true })).items;
+  }
+
+  async #usageOf(
+    items: readonly StoredObject[],
+    resource: ResourceTable,
+    measure: UsageMeter,
+  ): Promise<Resources> {
+    const { stores, clock } = this.#context;
     const isClaims = qualifiedName(resource) === "resourceclaims.resource.k8s.io";
-    const total: Resources = new Map();
-    for await (const item of timeSliced(items)) {
-      let usage = resourcesAt(measure(item), clock.wallMs());
+    const wallMs = clock.wallMs();
+    // Replicas share their usage, which is then multiplied instead of added for each.
+    const counts = new Map<Resources, number>();
+    for (const item of items) {
+      const pause = afterTimeSlice();
+      if (pause) await pause;
+      let usage = resourcesAt(measure(item), wallMs);
       if (isClaims && usage.size > 0) {
         usage = new Map(usage);
-        await addExtendedResources(usage, { object: item.decode(), namespace }, new ObjectLookup(stores));
+        const claim = { object: item.decode(), namespace: item.namespace };
+        await addExtendedResources(usage, claim, new ObjectLookup(stores));
       }
-      addAll(total, usage);
+      counts.set(usage, (counts.get(usage) ?? 0) + 1);
+    }
+    const total: Resources = new Map();
+    for await (const [usage, count] of timeSliced(counts)) {
+      addAll(total, new Map([...usage].map(([name, quantity]) => [name, quantity.times(count)])));
     }
     return total;
   }

@@ -1,5 +1,5 @@
-/** What objects add to one ResourceQuota. Each revision is decoded once, however often it is counted. */
-import { isInScope, usageOf } from "@quorate/admission";
+/** What objects add to a ResourceQuota. Each revision is measured once, however often it is counted. */
+import { isInScope, scopesOf, usageOf } from "@quorate/admission";
 import { BoundedCache } from "@quorate/base";
 import type { Resources } from "@quorate/kinds";
 import type { KubernetesObject } from "@quorate/object";
@@ -10,7 +10,7 @@ import { qualifiedName } from "./counted-resources.ts";
 /** The resources whose usage depends on more than the number of objects. */
 const MEASURED = new Set(["pods", "services", "persistentvolumeclaims", "resourceclaims.resource.k8s.io"]);
 /** Bound: distinct usages that are shared between objects. */
-const SHARED_MAX = 256;
+const SHARED_MAX = 4_096;
 
 /** The usage of an object; empty outside the quota's scopes. Shared, and must not be changed. */
 export interface Usage {
@@ -24,22 +24,36 @@ export interface Usage {
 /** Measures the objects of one resource. */
 export type UsageMeter = (object: StoredObject) => Usage;
 
+const OUT_OF_SCOPE: Usage = { resources: new Map(), text: "" };
+const shared = new BoundedCache<string, Usage>(SHARED_MAX);
+/** By resource. What an object uses is the same in all quotas. */
+const meters = new Map<string, UsageMeter>();
+
 /** Valid while the quota's spec stays the same. */
 export function usageMeter(quota: KubernetesObject, resource: ResourceTable): UsageMeter {
   const name = qualifiedName(resource);
-  const shared = new BoundedCache<string, Usage>(SHARED_MAX);
-  const measure = (object: KubernetesObject): Usage => {
-    const resources = isInScope(quota, object, name === "pods") ? usageOf(object, resource) : new Map();
-    const text = [...resources].join();
-    const usage = shared.get(text) ?? { resources, text };
-    shared.set(text, usage);
-    const { deletionTimestamp, deletionGracePeriodSeconds: grace } = object.metadata;
-    if (name !== "pods" || deletionTimestamp === undefined || grace === undefined) return usage;
-    return { ...usage, releasedAtMs: Date.parse(deletionTimestamp) + 1000 * Number(grace) };
-  };
-  if (MEASURED.has(name)) return perRevision((stored) => measure(stored.decodeSparsely()));
-  const ofEach = measure({ metadata: {} } as KubernetesObject);
-  return () => ofEach;
+  const isScoped = scopesOf(quota).length > 0;
+  if (!MEASURED.has(name)) {
+    const ofEach = isScoped ? OUT_OF_SCOPE : measure({ metadata: {} } as KubernetesObject, resource);
+    return () => ofEach;
+  }
+  const meter = meters.get(name) ?? perRevision((stored) => measure(stored.decodeSparsely(), resource));
+  meters.set(name, meter);
+  if (!isScoped) return meter;
+  return perRevision((stored) =>
+    isInScope(quota, stored.decodeSparsely(), name === "pods") ? meter(stored) : OUT_OF_SCOPE,
+  );
+}
+
+function measure(object: KubernetesObject, resource: ResourceTable): Usage {
+  const resources = usageOf(object, resource);
+  const text = [...resources].join();
+  const usage = shared.get(text) ?? { resources, text };
+  shared.set(text, usage);
+  const { deletionTimestamp, deletionGracePeriodSeconds: grace } = object.metadata;
+  if (qualifiedName(resource) !== "pods" || deletionTimestamp === undefined || grace === undefined)
+    return usage;
+  return { ...usage, releasedAtMs: Date.parse(deletionTimestamp) + 1000 * Number(grace) };
 }
 
 /** Compat: a pod that is stuck in Terminating, as on a lost node, leaves its quota to its replacement. */
