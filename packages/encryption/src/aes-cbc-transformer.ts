@@ -1,16 +1,17 @@
 /** The provider `aescbc`: a random initialization vector, then the value with PKCS #7 padding. */
-import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject, randomBytes } from "node:crypto";
 import { type DecryptedValue, TOO_SHORT, type Transformer } from "./transformer.ts";
 
 const BLOCK_BYTES = 16;
 
 /** With a key of 16, 24 or 32 bytes. */
 export class AesCbcTransformer implements Transformer {
-  readonly #key: Uint8Array;
+  /** Node makes a cipher several times faster from a KeyObject than from bytes. */
+  readonly #key: KeyObject;
   readonly #algorithm: string;
 
   constructor(key: Uint8Array) {
-    this.#key = key;
+    this.#key = createSecretKey(key);
     this.#algorithm = `aes-${key.length * 8}-cbc`;
   }
 

@@ -2,7 +2,7 @@
  * The provider `aesgcm`: a random nonce, the encrypted value, its tag. The value is bound to its key in the
  * store.
  */
-import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject, randomBytes } from "node:crypto";
 import { type DecryptedValue, TOO_SHORT, type Transformer, type ValuePlace } from "./transformer.ts";
 
 const NONCE_BYTES = 12;
@@ -12,11 +12,12 @@ type Algorithm = "aes-128-gcm" | "aes-192-gcm" | "aes-256-gcm";
 
 /** With a key of 16, 24 or 32 bytes. */
 export class AesGcmTransformer implements Transformer {
-  readonly #key: Uint8Array;
+  /** Node makes a cipher several times faster from a KeyObject than from bytes. */
+  readonly #key: KeyObject;
   readonly #algorithm: Algorithm;
 
   constructor(key: Uint8Array) {
-    this.#key = key;
+    this.#key = createSecretKey(key);
     this.#algorithm = `aes-${key.length * 8}-gcm` as Algorithm;
   }
 
