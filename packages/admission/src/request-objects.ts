@@ -13,7 +13,7 @@ import {
   setOwn,
 } from "@quorate/object";
 import type { ConvertObjects } from "@quorate/registry";
-import { apiVersionOf, type SchemaRegistry } from "@quorate/schema";
+import { apiVersionOf, type Kind, type SchemaRegistry } from "@quorate/schema";
 import type { AdmissionRequest } from "./admission.ts";
 import type { MatchedResource } from "./matching/match-criteria.ts";
 
@@ -83,19 +83,53 @@ export class RequestObjects {
   async replace(as: MatchedResource, changed: JsonObject, now: string): Promise<boolean> {
     const { object } = this.#request;
     if (object === undefined) return false;
-    const kind = this.#conversion.schema.kindOf(as.kind.kind === as.resource.kind ? as.resource : as.kind);
+    const { checked } = this.#check(as, changed, object);
+    const isChanged = isOwnedSince(object, now) || !jsonEqual(checked, await this.object(as));
+    await this.#adopt(as, checked, object, now);
+    return isChanged;
+  }
+
+  /**
+   * As `replace`, but throws where a built-in kind has unknown fields; custom resources are pruned.
+   * Deviation: kube-apiserver responds with a 500.
+   */
+  async replaceStrictly(as: MatchedResource, changed: JsonObject, now: string): Promise<void> {
+    const { object } = this.#request;
+    if (object === undefined) return;
+    const { checked, unknownFields } = this.#check(as, changed, object);
+    if (unknownFields.length > 0 && this.kindOf(as).versions === undefined) {
+      const reported = unknownFields.map((field) => `unknown field "${field}"`).join(", ");
+      throw new Error(`strict decoding error: ${reported}`);
+    }
+    await this.#adopt(as, checked, object, now);
+  }
+
+  /** The kind of the object in the matched version. */
+  kindOf({ kind, resource }: MatchedResource): Kind {
+    return this.#conversion.schema.kindOf(kind.kind === resource.kind ? resource : kind);
+  }
+
+  #check(as: MatchedResource, changed: JsonObject, { apiVersion }: KubernetesObject) {
+    const kind = this.kindOf(as);
     const storedAs = kind.versions?.storedAs;
     // Safety: a custom resource may hold fields that only another version has. The store prunes it.
     const spansVersions =
-      storedAs !== undefined && (changed.apiVersion !== storedAs || object.apiVersion !== storedAs);
-    const { object: checked } = kind.check(spansVersions ? cloneJson(changed) : changed);
+      storedAs !== undefined && (changed.apiVersion !== storedAs || apiVersion !== storedAs);
+    const { object: checked, unknownFields } = kind.check(spansVersions ? cloneJson(changed) : changed);
     if (spansVersions) restorePruned(checked, { ...changed, metadata: null });
-    const isChanged = isOwnedSince(object, now) || !jsonEqual(checked, await this.object(as));
-    kind.applyDefaults(checked, { now });
+    return { checked, unknownFields };
+  }
+
+  async #adopt(
+    as: MatchedResource,
+    checked: JsonObject,
+    object: KubernetesObject,
+    now: string,
+  ): Promise<void> {
+    this.kindOf(as).applyDefaults(checked, { now });
     const own = await this.#turnedBack(checked as unknown as KubernetesObject, object);
     this.#objects = undefined;
     become(object, own);
-    return isChanged;
   }
 
   #turnedBack(

@@ -101,6 +101,9 @@ test(
     const byNamespace = { namespaceSelector: { matchLabels: { c: "red" } } };
     t.true(await isSelected(byNamespace, configMap(), { namespace: "red" }));
     t.false(await isSelected(byNamespace, configMap()));
+    // Thousands of bindings may ask for one request, so a cached namespace is matched without waiting.
+    const criteria = policyCriteria({ resourceRules: [ALL], ...byNamespace });
+    t.is(matcher.match(criteria, fixture.request(configMap())), undefined);
     await t.throwsAsync(isSelected(byNamespace, configMap(), { namespace: "gone" }), {
       message: 'namespaces "gone" not found',
     });

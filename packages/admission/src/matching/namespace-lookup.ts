@@ -24,6 +24,12 @@ export class NamespaceLookup {
     this.#objects = objects;
   }
 
+  /** Without waiting; undefined where the cache does not have it. Must not be changed. */
+  findCached(name: string): KubernetesObject | undefined {
+    const stored = this.#objects.cached("", "namespaces")?.find("", name);
+    return stored && this.#decoded(stored);
+  }
+
   /** Must not be changed. Rejects with a 404 where there is none. */
   async get(name: string): Promise<KubernetesObject> {
     const stored = await this.#objects.find("", "namespaces", "", name);

@@ -10,7 +10,7 @@
  *     const object = await new RequestObjects(request, conversion).object(matched);
  *
  * Rule results are cached per kind of request until the served resources change. `match` is synchronous
- * unless it has to read a namespace's labels.
+ * unless it needs the labels of a namespace that the cache lacks.
  */
 import type { LabelSelector } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
@@ -118,7 +118,10 @@ export class RequestMatcher {
     // A namespace that is being written is matched by its new labels.
     if (isAboutNamespaces(request) && subresource === "" && object !== undefined)
       return object.metadata.labels;
-    return this.namespaces.get(namespaceOf(request)).then(({ metadata }) => metadata.labels);
+    const name = namespaceOf(request);
+    const cached = this.namespaces.findCached(name);
+    if (cached !== undefined) return cached.metadata.labels;
+    return this.namespaces.get(name).then(({ metadata }) => metadata.labels);
   }
 
   #equivalentsOf(resource: ResourceTable, subresource: string): readonly ResourceTable[] {

@@ -5,7 +5,7 @@
 import { type Clock, messageOf } from "@quorate/base";
 import type { PolicyInput } from "@quorate/cel";
 import type { Meter } from "@quorate/metrics";
-import { formatTime, type JsonObject, type KubernetesObject, objectJson, StatusError } from "@quorate/object";
+import { formatTime, type KubernetesObject, objectJson, StatusError } from "@quorate/object";
 import type { Kind } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget, MutationRounds } from "../admission.ts";
 import type { ActivePolicies } from "./active-policies.ts";
@@ -120,9 +120,7 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     if (error !== undefined) errors.push({ policy, binding, message: error, reason: "Invalid" });
     if (!holds) return false;
     if (first.object === null) return true;
-    const { resource, kind } = matched;
-    const { schema } = this.#dependencies.conversion;
-    const rules = schema.kindOf(kind.kind === resource.kind ? resource : kind);
+    const rules = evaluation.objects.kindOf(matched);
     for (let index = 0; index < program.length; index++) {
       const input = await evaluation.inputOf(invocation);
       const begunAt = performance.now();
@@ -158,22 +156,9 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     });
     if (outcome.object === undefined) throw outcome.error;
     if (outcome.object === input.object) return;
-    requireKnownFields(outcome.object, kind);
-    await evaluation.objects.replace(matched, outcome.object, formatTime(this.#clock.wallMs()));
+    await evaluation.objects.replaceStrictly(matched, outcome.object, formatTime(this.#clock.wallMs()));
     evaluation.refresh();
   }
-}
-
-/**
- * Unknown fields are pruned from custom resources, and are an error for built-in kinds.
- * Deviation: kube-apiserver responds with a 500.
- */
-function requireKnownFields(object: JsonObject, kind: Kind): void {
-  if (kind.versions !== undefined) return;
-  const { unknownFields } = kind.check(object);
-  if (unknownFields.length === 0) return;
-  const reported = unknownFields.map((field) => `unknown field "${field}"`).join(", ");
-  throw new Error(`strict decoding error: ${reported}`);
 }
 
 /** Names a policy with its binding and parameters from one round to the next. */

@@ -94,9 +94,9 @@ export class PolicyRequest {
     const found: (Invocation<Program> | SetupProblem<Program>)[] = [];
     for (const binding of bindings) {
       try {
-        const narrowed =
-          binding.criteria === undefined || (await matcher.match(binding.criteria, this.request));
-        if (narrowed === undefined) continue;
+        // A policy may have a binding for each of thousands of tenants: most are passed over without waiting.
+        const narrowed = binding.criteria === undefined || matcher.match(binding.criteria, this.request);
+        if ((narrowed instanceof Promise ? await narrowed : narrowed) === undefined) continue;
         const all = await this.#parametersOf(policy, binding);
         // Converted here, so that the failurePolicy covers a conversion webhook that is down.
         if (all.length > 0 && matched.resource !== this.request.resource) {
