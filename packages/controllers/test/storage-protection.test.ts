@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { keysAtWork } from "@quorate/client/work-queue";
-import type { JsonObject } from "@quorate/object";
-import test from "ava";
+import { expired, type JsonObject } from "@quorate/object";
+import type { ObjectWatch } from "@quorate/registry";
+import test, { type ExecutionContext } from "ava";
 import { attributesClassProtection, claimProtection } from "../src/protection/storage-protection.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { type ControlPlane, controlPlane } from "./support/control-plane.ts";
@@ -110,7 +111,7 @@ test("the deletion of a pod rechecks only its own claims", async (t) => {
   t.is((await claims.list({ namespace: "default" })).items.length, 3);
 });
 
-test("claims that are due together share a list of pods, and one that fails holds up no other", async (t) => {
+test("claims are released without a list of pods, and one that fails holds up no other", async (t) => {
   const plane = await controlPlane(t);
   const [pods, claims] = [plane.store("", "pods"), plane.store("", "persistentvolumeclaims")];
   const names = Array.from({ length: 40 }, (_, i) => `p${i}`);
@@ -127,9 +128,57 @@ test("claims that are due together share a list of pods, and one that fails hold
   const untilGone = (name: string) =>
     plane.until(["", "persistentvolumeclaims", "default", `${name}-data`], (claim) => claim === undefined);
   for (const name of names) if (name !== "p1") await untilGone(name);
-  t.true(lists < names.length / 2, `${lists} lists`);
+  t.is(lists, 0);
   claims.update = update;
   await untilGone("p1");
+});
+
+/** Starts the controller, and resolves once it has released a claim, and so has counted the pods. */
+async function startCounting(t: ExecutionContext, plane: ControlPlane): Promise<void> {
+  const protection = claimProtection(plane);
+  protection.start();
+  t.teardown(() => protection.stop());
+  await createWithClaim(plane, "free", false);
+  await plane.until(["", "persistentvolumeclaims", "default", "free-data"], (claim) => claim === undefined);
+}
+
+test("a relist of the pods releases only the claim of one that was deleted meanwhile", async (t) => {
+  const plane = await controlPlane(t);
+  const pods = plane.store("", "pods");
+  const open = pods.watch.bind(pods);
+  const [opened, deleted] = [Promise.withResolvers<ObjectWatch>(), Promise.withResolvers<void>()];
+  pods.watch = (options) => {
+    pods.watch = (again) => deleted.promise.then(() => open(again));
+    opened.resolve(open(options));
+    return opened.promise;
+  };
+  for (const name of ["a-kept", "deleted"]) await createWithClaim(plane, name);
+  await startCounting(t, plane);
+  ((await opened.promise) as ObjectWatch & { fail(error: Error): void }).fail(expired("compacted"));
+  await pods.delete("default", "deleted", { gracePeriodSeconds: 0 }, serverContext(plane.clock, "default"));
+  deleted.resolve();
+  await plane.until(["", "persistentvolumeclaims", "default", "deleted-data"], (one) => one === undefined);
+  t.truthy(await plane.find("", "persistentvolumeclaims", "default", "a-kept-data"));
+});
+
+test("a pod that can't be read holds the claims of its namespace only, until it goes", async (t) => {
+  const plane = await controlPlane(t);
+  const junk = (namespace: string) => ({ key: Buffer.from(`/registry/pods/${namespace}/junk`) });
+  const why = Promise.withResolvers<unknown>();
+  await plane.kv.put({ ...junk("other"), value: Buffer.from("junk") });
+  await startCounting(t, {
+    ...plane,
+    log: (_level, message, fields) => message.includes("could not sync") && why.resolve(fields?.["why"]),
+  });
+  await plane.kv.put({ ...junk("default"), value: Buffer.from("junk") });
+  await createWithClaim(plane, "held", false);
+  const gone = plane.until(
+    ["", "persistentvolumeclaims", "default", "held-data"],
+    (one) => one === undefined,
+  );
+  t.is(await Promise.race([why.promise, gone]), "held-data: pods default/junk can't be read");
+  await plane.kv.deleteRange(junk("default"));
+  await gone;
 });
 
 test("an attributes class stays as long as a claim names it in any field", async (t) => {

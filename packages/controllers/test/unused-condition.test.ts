@@ -28,7 +28,7 @@ async function setUp(t: ExecutionContext) {
       },
     });
   return {
-    clock,
+    pods: plane.store("", "pods"),
     setStatus,
     createClaim: async (name: string, more: ObjectMeta, status: JsonObject = { phase: "Bound" }) => {
       const metadata = { name, namespace, ...more };
@@ -90,14 +90,12 @@ test("a pod that is being deleted uses its claim while a container runs", async 
   t.deepEqual(await conditionsOf("data"), UNUSED);
 });
 
-test("the changes of a large namespace gather before its pods are read again", async (t) => {
-  const { clock, createClaim, createPod, conditionsOf } = await setUp(t);
-  await Promise.all(Array.from({ length: 1_100 }, (_, at) => createPod(`pod-${at}`, { emptyDir: {} })));
+test("the change of a pod is handled without a list of the others", async (t) => {
+  const { pods, createClaim, createPod, conditionsOf } = await setUp(t);
+  pods.list = () => Promise.reject(new Error("listed"));
   await createClaim("data", BY_BINDER);
   t.deepEqual(await conditionsOf("data"), UNUSED);
   await createPod("user", DATA);
-  t.deepEqual(await conditionsOf("data"), UNUSED);
-  clock.advance(111);
   t.deepEqual(await conditionsOf("data"), USED);
 });
 

@@ -5,7 +5,7 @@ export { plainObject } from "./cache/plain-object.ts";
 export { beforeDecoding, DecodingPace } from "./decoding-pace.ts";
 export { IndexInformer } from "./index-informer.ts";
 export { statusOfKvError } from "./kv-status.ts";
-export { ObjectInformer, pullInformers } from "./object-informer.ts";
+export { ObjectInformer, pullInformers, type UnreadableObject } from "./object-informer.ts";
 export { ObjectLookup } from "./object-lookup.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";
 export type { WriteObserver } from "./object-writer.ts";

@@ -5,12 +5,11 @@
  * Deviation: a missing finalizer is not added. Suites written for envtest remove it before they delete.
  */
 
-import { messageOf, sleepOn } from "@quorate/base";
-import { WorkQueue } from "@quorate/client/work-queue";
-import type { KubernetesObject } from "@quorate/object";
-import { afterTimeSlice, ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
+import { NamespaceQueue } from "./namespace-queue.ts";
+import { UseCounts, type Users } from "./use-counts.ts";
 
 /** The protected resource, its finalizer, and its users. */
 export interface InUseProtectionOptions {
@@ -18,24 +17,10 @@ export interface InUseProtectionOptions {
   readonly group: string;
   readonly resource: string;
   readonly finalizer: string;
-  /** Reads the users as of now; the result tells whether one of the named objects is in use. */
-  readonly findUses: (
-    context: ControllerContext,
-    namespace: string,
-    names: ReadonlySet<string>,
-  ) => Promise<(object: KubernetesObject) => boolean>;
-  /** Core resources whose deletion or change may end a use. */
-  readonly users: readonly string[];
-  /** The `namespace/name` of each object that a user holds. */
-  readonly keysUsedBy?: (user: StoredObject) => readonly string[];
+  readonly users: readonly Users[];
+  /** For objects that tell it themselves. */
+  readonly isUsed?: (object: StoredObject) => boolean;
 }
-
-/** Namespaces at a time. */
-const CONCURRENCY = 5;
-/** Bound: reads or writes at a time in one namespace. */
-const OBJECTS_AT_ONCE = 8;
-/** Bound: users go one by one. While many objects wait for theirs, a sync first lets more become due. */
-const GATHER = { fromHeld: 100, ms: 200 } as const;
 
 /** Removes the finalizer from objects that are being deleted and are not in use. */
 export class InUseProtection implements Controller {
@@ -45,10 +30,9 @@ export class InUseProtection implements Controller {
   readonly #store: ResourceStore;
   /** Keys of terminating objects that are still in use. */
   readonly #held = new Set<string>();
-  /** The names to sync, by namespace. Bound: they share one read of the users, which may be many. */
-  readonly #due = new Map<string, Set<string>>();
-  #followers: readonly ObjectInformer[] = [];
-  #queue: WorkQueue | undefined;
+  #informer: ObjectInformer | undefined;
+  #counts: readonly UseCounts[] = [];
+  #queue: NamespaceQueue | undefined;
 
   constructor(context: ControllerContext, options: InUseProtectionOptions) {
     this.name = options.controllerName;
@@ -58,108 +42,59 @@ export class InUseProtection implements Controller {
   }
 
   start(): void {
-    const { clock, log, stores } = this.#context;
-    const queue = new WorkQueue({
+    const { clock, log } = this.#context;
+    const queue = new NamespaceQueue({
       metrics: this.#context.queueMetrics?.(this.name),
       clock,
-      concurrency: CONCURRENCY,
-      run: (namespace) => this.#sync(namespace),
+      run: (namespace, name) => this.#sync(namespace, name),
       failed: (namespace, why) =>
         log("warn", `${this.name} could not sync an object yet`, { namespace, why }),
     });
     this.#queue = queue;
-    const enqueue = (key: string) => {
-      const [namespace = "", name = ""] = key.split("/");
-      this.#markDue(namespace, name);
-      queue.add(namespace);
+    const changed = (namespace: string, name: string) => {
+      if (this.#held.has(`${namespace}/${name}`)) queue.add(namespace, name);
     };
-    const own = new ObjectInformer(
+    const restarted = () => {
+      for (const key of this.#held) queue.add(...(key.split("/") as [string, string]));
+    };
+    this.#counts = this.#options.users.map(
+      (one) => new UseCounts(this.#context, one, { changed, restarted }),
+    );
+    this.#informer = new ObjectInformer(
       { store: this.#store, clock, log },
       {
         seen: (object) => {
-          if (object.metadataValue("deletionTimestamp")) enqueue(`${object.namespace}/${object.name}`);
+          if (object.metadataValue("deletionTimestamp")) queue.add(object.namespace, object.name);
         },
         gone: ({ namespace, name }) => this.#held.delete(`${namespace}/${name}`),
       },
     );
-    const requeue = () => {
-      for (const key of this.#held) enqueue(key);
-    };
-    const { keysUsedBy = () => [] } = this.#options;
-    const gone = (user: StoredObject) => {
-      if (this.#held.size === 0) return;
-      for (const key of keysUsedBy(user)) if (this.#held.has(key)) enqueue(key);
-    };
-    const seen = (user: StoredObject, previous?: StoredObject) => {
-      if (this.#held.size === 0) return;
-      if (user.metadataValue("deletionTimestamp")) gone(user);
-      if (previous === undefined) return;
-      const kept = keysUsedBy(user);
-      for (const key of keysUsedBy(previous)) if (this.#held.has(key) && !kept.includes(key)) enqueue(key);
-    };
-    const users = this.#options.users.map(
-      (resource) =>
-        new ObjectInformer(
-          { store: stores.store("", resource), clock, log },
-          { seen, gone, restarted: requeue },
-        ),
-    );
-    this.#followers = [own, ...users];
-    for (const follower of this.#followers) follower.start();
+    this.#informer.start();
   }
 
   async stop(): Promise<void> {
-    for (const follower of this.#followers) follower.stop();
-    const queue = this.#queue;
-    this.#queue = undefined;
-    await queue?.stop();
-    this.#due.clear();
+    this.#informer?.stop();
+    for (const counts of this.#counts) counts.stop();
+    await this.#queue?.stop();
+    this.#counts = [];
+    this.#held.clear();
   }
 
-  #markDue(namespace: string, name: string): void {
-    this.#due.set(namespace, (this.#due.get(namespace) ?? new Set<string>()).add(name));
-  }
-
-  /** Rejects after all objects have had their turn if one has failed; those that did stay due. */
-  async #sync(namespace: string): Promise<undefined> {
-    if (this.#held.size >= GATHER.fromHeld) {
-      await sleepOn(this.#context.clock, GATHER.ms);
-    }
-    const names = [...(this.#due.get(namespace) ?? [])];
-    this.#due.delete(namespace);
-    let failure: string | undefined;
-    const forEach = async (all: readonly string[], run: (name: string) => Promise<void>) => {
-      const attempt = (name: string) =>
-        run(name).catch((error: unknown) => {
-          failure ??= `${name}: ${messageOf(error)}`;
-          this.#markDue(namespace, name);
-        });
-      for (let at = 0; at < all.length && this.#queue; at += OBJECTS_AT_ONCE) {
-        await afterTimeSlice();
-        await Promise.all(all.slice(at, at + OBJECTS_AT_ONCE).map(attempt));
-      }
-    };
-    const { finalizer, findUses } = this.#options;
-    const terminating = new Map<string, KubernetesObject>();
-    await forEach(names, async (name) => {
-      const object = (await findObject(this.#store, namespace, name))?.decode();
-      const { deletionTimestamp, finalizers = [] } = object?.metadata ?? {};
-      if (object && deletionTimestamp && finalizers.includes(finalizer)) {
-        // Safety: recorded before the users are read, so that one that is deleted meanwhile is not missed.
-        this.#held.add(`${namespace}/${name}`);
-        terminating.set(name, object);
-        return;
-      }
+  async #sync(namespace: string, name: string): Promise<void> {
+    const { finalizer, isUsed } = this.#options;
+    const object = await findObject(this.#store, namespace, name);
+    if (
+      !object?.metadataValue("deletionTimestamp") ||
+      !object.metadataValue("finalizers")?.includes(finalizer)
+    ) {
       this.#held.delete(`${namespace}/${name}`);
-    });
-    let uses: ReturnType<typeof findUses> | undefined;
-    await forEach([...terminating.keys()], async (name) => {
-      const object = terminating.get(name)!;
-      uses ??= findUses(this.#context, namespace, new Set(terminating.keys()));
-      if (!(await uses)(object)) await this.#release(namespace, name, object.metadata.uid);
-    });
-    if (failure) throw new Error(failure);
-    return undefined;
+      return;
+    }
+    // Safety: recorded before the users are read, so that one that is deleted meanwhile is not missed.
+    this.#held.add(`${namespace}/${name}`);
+    if (isUsed?.(object)) return;
+    for (const counts of this.#counts) if (await counts.isUsed(object)) return;
+    await this.#release(namespace, name, object.metadataValue("uid"));
   }
 
   async #release(namespace: string, name: string, uid: string | undefined): Promise<void> {

@@ -1,24 +1,21 @@
 /** The PersistentVolumeClaims that a pod's volumes name. */
-import type { OwnerReference } from "@quorate/object";
-import { perRevision, type StoredObject } from "@quorate/registry";
+import type { StoredObject } from "@quorate/registry";
 import type { Volume } from "@quorate/schema/api/core/v1";
+import { useOf } from "./use-counts.ts";
 
-/** A claim in the pod's namespace. That of an ephemeral volume counts only if `isClaimOf` the pod. */
-export interface NamedClaim {
-  readonly name: string;
-  readonly isEphemeral: boolean;
+const CLAIM_FIELDS = {
+  spec: { volumes: { name: true, persistentVolumeClaim: true, ephemeral: true } },
+} as const;
+
+/** The pod's volumes that have a claim. */
+export function claimVolumesOf(pod: StoredObject): Volume[] {
+  const volumes = (pod.decodeSparsely(CLAIM_FIELDS).spec?.volumes ?? []) as Volume[];
+  return volumes.filter((volume) => volume.ephemeral ?? volume.persistentVolumeClaim);
 }
 
-/** In the order of the volumes. */
-export const claimsNamedBy: (pod: StoredObject) => readonly NamedClaim[] = perRevision((pod) =>
-  ((pod.valueAt("spec.volumes") ?? []) as Volume[]).flatMap((volume) => {
-    const isEphemeral = volume.ephemeral !== undefined;
-    const name = isEphemeral ? `${pod.name}-${volume.name}` : volume.persistentVolumeClaim?.claimName;
-    return name === undefined ? [] : { name, isEphemeral };
-  }),
-);
-
-/** Whether the pod is the controller among a claim's owners. */
-export function isClaimOf(pod: StoredObject, owners: readonly OwnerReference[] | undefined): boolean {
-  return owners?.find(({ controller }) => controller === true)?.uid === pod.metadataValue("uid");
+/** The claim of an ephemeral volume counts only if the pod is its controller. */
+export function useOfClaim(pod: StoredObject, { name, persistentVolumeClaim }: Volume): string {
+  return persistentVolumeClaim
+    ? useOf(pod.namespace, persistentVolumeClaim.claimName ?? "")
+    : useOf(pod.namespace, `${pod.name}-${name}`, pod.metadataValue("uid"));
 }

@@ -1,50 +1,18 @@
 /** Storage object in use protection for PVCs, PVs and VolumeAttributesClasses. */
-import { type ObjectMeta, stringIn } from "@quorate/object";
-import { afterTimeSlice, perRevision, type StoredObject } from "@quorate/registry";
+import type { StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { InUseProtection } from "./in-use-protection.ts";
-import { claimsNamedBy, isClaimOf } from "./pod-claims.ts";
+import { claimVolumesOf, useOfClaim } from "./pod-claims.ts";
 import { UnusedCondition } from "./unused-condition.ts";
-
-/** The objects of a core resource, by each of the `wanted` names that they use. */
-async function indexUsers(
-  { stores }: ControllerContext,
-  resource: string,
-  namespace: string,
-  wanted: ReadonlySet<string>,
-  namesOf: (user: StoredObject) => readonly string[],
-): Promise<ReadonlyMap<string, readonly StoredObject[]>> {
-  const users = new Map<string, StoredObject[]>();
-  const { items } = await stores.store("", resource).list({ namespace });
-  // Not `timeSliced`: its promises would cost more than the look at each pod, at every deletion of a claim.
-  for (const item of items) {
-    const pause = afterTimeSlice();
-    if (pause) await pause;
-    for (const name of namesOf(item)) {
-      if (!wanted.has(name)) continue;
-      const known = users.get(name);
-      if (known) known.push(item);
-      else users.set(name, [item]);
-    }
-  }
-  return users;
-}
+import { useOf } from "./use-counts.ts";
 
 /** Unscheduled pods do not hold up a claim's deletion. */
-const claimsOf = perRevision((pod) => (pod.valueAt("spec.nodeName") ? claimsNamedBy(pod) : []));
-
-function claimNamesOf(pod: StoredObject): string[] {
-  return claimsOf(pod).map(({ name }) => name);
-}
-
-function usesClaim(pod: StoredObject, claim: ObjectMeta): boolean {
-  return claimsOf(pod).some(({ name, isEphemeral }) => {
-    if (name !== claim.name) return false;
-    if (!isEphemeral) return true;
-    // Safety: a pod that has shut down and is deleted in the foreground waits for its claim.
-    if (pod.metadataValue("deletionGracePeriodSeconds") === 0) return false;
-    return isClaimOf(pod, claim.ownerReferences);
-  });
+function claimsHeldBy(pod: StoredObject): string[] {
+  const volumes = claimVolumesOf(pod);
+  if (volumes.length === 0 || !pod.valueAt("spec.nodeName")) return [];
+  // Safety: a pod that has shut down and is deleted in the foreground waits for its ephemeral claims.
+  const isShutDown = pod.metadataValue("deletionGracePeriodSeconds") === 0;
+  return volumes.filter(({ ephemeral }) => !(ephemeral && isShutDown)).map((one) => useOfClaim(pod, one));
 }
 
 /** persistentvolumeclaim-protection-controller */
@@ -67,12 +35,7 @@ function claimFinalizer(context: ControllerContext): InUseProtection {
     group: "",
     resource: "persistentvolumeclaims",
     finalizer: "kubernetes.io/pvc-protection",
-    users: ["pods"],
-    keysUsedBy: (pod) => claimsOf(pod).map(({ name }) => `${pod.namespace}/${name}`),
-    findUses: async (from, namespace, names) => {
-      const pods = await indexUsers(from, "pods", namespace, names, claimNamesOf);
-      return ({ metadata }) => pods.get(metadata.name!)?.some((pod) => usesClaim(pod, metadata)) ?? false;
-    },
+    users: [{ resource: "pods", usesOf: claimsHeldBy }],
   });
 }
 
@@ -84,7 +47,7 @@ export function volumeProtection(context: ControllerContext): InUseProtection {
     resource: "persistentvolumes",
     finalizer: "kubernetes.io/pv-protection",
     users: [],
-    findUses: async () => (volume) => stringIn(volume.status, "phase") === "Bound",
+    isUsed: (volume) => volume.valueAt("status.phase") === "Bound",
   });
 }
 
@@ -96,7 +59,8 @@ const ATTRIBUTES_CLASS_FIELDS = [
 
 /** The classes that a claim or a volume wants, has, or is being changed to. */
 function attributesClassesOf(user: StoredObject): string[] {
-  return ATTRIBUTES_CLASS_FIELDS.flatMap((path) => (user.valueAt(path) as string | undefined) || []);
+  const names = ATTRIBUTES_CLASS_FIELDS.flatMap((path) => (user.valueAt(path) as string | undefined) || []);
+  return names.map((name) => useOf("", name));
 }
 
 /** volumeattributesclass-protection-controller */
@@ -106,12 +70,9 @@ export function attributesClassProtection(context: ControllerContext): InUseProt
     group: "storage.k8s.io",
     resource: "volumeattributesclasses",
     finalizer: "kubernetes.io/vac-protection",
-    users: ["persistentvolumeclaims", "persistentvolumes"],
-    keysUsedBy: (user) => attributesClassesOf(user).map((name) => `/${name}`),
-    findUses: async (from, _namespace, names) => {
-      const claims = await indexUsers(from, "persistentvolumeclaims", "", names, attributesClassesOf);
-      const volumes = await indexUsers(from, "persistentvolumes", "", names, attributesClassesOf);
-      return ({ metadata }) => claims.has(metadata.name!) || volumes.has(metadata.name!);
-    },
+    users: [
+      { resource: "persistentvolumeclaims", usesOf: attributesClassesOf },
+      { resource: "persistentvolumes", usesOf: attributesClassesOf },
+    ],
   });
 }
