@@ -74,6 +74,39 @@ test("each built-in controller writes under its own name", async (t) => {
   await s.expect(managers("replicasets"), ["deployment-controller", "replicaset-controller"]);
 });
 
+test("a pending claim is bound once a free volume, a reserved one or its first pod appears", async (t) => {
+  const plane = planes.get("built-in")!;
+  const s = await stageOf(t, plane, "pending");
+  await plane.client.request("POST", "/apis/storage.k8s.io/v1/storageclasses", {
+    metadata: { name: "late" },
+    provisioner: "node.quorate/simulated",
+    volumeBindingMode: "WaitForFirstConsumer",
+  });
+  const [accessModes, size] = [["ReadWriteOnce"], { storage: "1Gi" }];
+  for (const name of ["free", "late", "reserved"]) {
+    const spec = { accessModes, storageClassName: name, resources: { requests: size } };
+    await s.create("persistentvolumeclaims", name, { spec });
+  }
+  await s.expect(async () => (await s.list("events")).length, 2);
+  const bound = async () =>
+    (await s.list("persistentvolumeclaims")).flatMap((one) => (one.spec.volumeName ? one.metadata.name : []));
+  const createVolume = (name: string, claimRef?: object) =>
+    plane.client.request("POST", "/api/v1/persistentvolumes", {
+      metadata: { name },
+      spec: { accessModes, storageClassName: name, capacity: size, hostPath: { path: "/v" }, claimRef },
+    });
+  await createVolume("reserved", { namespace: "pending", name: "reserved" });
+  await s.expect(bound, ["reserved"]);
+  const volumes = [{ name: "v", persistentVolumeClaim: { claimName: "late" } }];
+  await s.create("pods", "a", { spec: { containers: [{ name: "c", image: "c" }], volumes } });
+  await s.expect(bound, ["late", "reserved"]);
+  await createVolume("free");
+  await s.expect(bound, ["free", "late", "reserved"]);
+  await s.delete("persistentvolumeclaims/free");
+  const volume = () => plane.client.request("GET", "/api/v1/persistentvolumes/free");
+  await s.expect(async () => ((await volume()) as { status: { phase: string } }).status.phase, "Released");
+});
+
 test("what is not simulated gets a Warning, but not beside real controllers or without nodes", async (t) => {
   const warningOf = ({ url, authority, admin }: ControlPlane) =>
     new Promise((resolve, reject) => {

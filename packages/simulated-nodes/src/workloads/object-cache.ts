@@ -67,6 +67,8 @@ interface CacheState {
   readonly objects: Map<string, KubernetesObject>;
   /** A name has two uids while the watch has yet to report the deletion of the former object. */
   readonly indexes: Readonly<Record<"key" | "namespace" | "owner", UidIndex>>;
+  /** These and those of `indexBy`. */
+  readonly allIndexes: UidIndex[];
   readonly listeners: ChangeListener[];
   /** Resolves once the first list is in the cache. */
   synced?: Promise<void>;
@@ -94,7 +96,13 @@ export class ObjectCache {
       namespace: new UidIndex(({ metadata }) => metadata.namespace ?? ""),
       owner: new UidIndex(ownerKeyOf),
     };
-    const state: CacheState = { of, objects: new Map(), indexes, listeners: [] };
+    const state: CacheState = {
+      of,
+      objects: new Map(),
+      indexes,
+      allIndexes: Object.values(indexes),
+      listeners: [],
+    };
     const cache = new ObjectCache(api, "", state, []);
     state.synced = new Promise((listed) => {
       state.reflector = new Reflector(
@@ -127,7 +135,7 @@ export class ObjectCache {
   }
 
   find(key: string): KubernetesObject | undefined {
-    return this.#indexed("key", key)[0];
+    return this.#indexed(this.#state.indexes.key, key)[0];
   }
 
   findByUid(uid: string): KubernetesObject | undefined {
@@ -135,17 +143,25 @@ export class ObjectCache {
   }
 
   inNamespace(namespace: string | undefined): KubernetesObject[] {
-    return this.#indexed("namespace", namespace ?? "");
+    return this.#indexed(this.#state.indexes.namespace, namespace ?? "");
   }
 
   /** Those that the object of this uid controls. */
   ownedBy(uid: string): KubernetesObject[] {
-    return this.#indexed("owner", uid);
+    return this.#indexed(this.#state.indexes.owner, uid);
   }
 
   /** Those of a namespace that have no controller. */
   uncontrolledIn(namespace: string | undefined): KubernetesObject[] {
     return this.ownedBy(`${namespace}/`);
+  }
+
+  /** Adds an index for as long as the cache lives; the result finds the objects of one of its keys. */
+  indexBy(keyOfObject: (object: KubernetesObject) => string): (key: string) => KubernetesObject[] {
+    const index = new UidIndex(keyOfObject);
+    for (const object of this.all()) index.set(object, undefined);
+    this.#state.allIndexes.push(index);
+    return (key) => this.#indexed(index, key);
   }
 
   /** Records the result of a write until the watch delivers it, unless the watch has reported a deletion. */
@@ -239,7 +255,7 @@ export class ObjectCache {
     const known = this.#state.objects.get(uid);
     if (known !== undefined && revisionOf(known) > revisionOf(object)) return;
     this.#state.objects.set(uid, object);
-    for (const index of Object.values(this.#state.indexes)) index.set(object, known);
+    for (const index of this.#state.allIndexes) index.set(object, known);
     for (const listener of this.#state.listeners) listener(object, known);
   }
 
@@ -247,12 +263,12 @@ export class ObjectCache {
     const known = this.#state.objects.get(uid);
     if (known === undefined) return;
     this.#state.objects.delete(uid);
-    for (const index of Object.values(this.#state.indexes)) index.delete(known);
+    for (const index of this.#state.allIndexes) index.delete(known);
     for (const listener of this.#state.listeners) listener(known);
   }
 
-  #indexed(index: keyof CacheState["indexes"], key: string): KubernetesObject[] {
-    return Array.from(this.#state.indexes[index].get(key), (uid) => this.#state.objects.get(uid)!);
+  #indexed(index: UidIndex, key: string): KubernetesObject[] {
+    return Array.from(index.get(key), (uid) => this.#state.objects.get(uid)!);
   }
 }
 

@@ -75,10 +75,15 @@ export class PodScheduler {
       // Another pod's arrival or end may make room, or satisfy an affinity.
       else for (const key of this.#unschedulable) this.#queue.addAfter(`${key}/soon`, SOON_MS);
     });
-    for (const cache of [nodes, claims])
-      cache.onChange(() => {
-        for (const key of this.#waiting.values()) this.#queue.add(key);
-      });
+    nodes.onChange(() => {
+      for (const key of this.#waiting.values()) this.#queue.add(key);
+    });
+    claims.onChange(({ metadata: { namespace, name } }) => {
+      for (const [uid, key] of this.#waiting) {
+        const pod = pods.findByUid(uid);
+        if (pod?.metadata.namespace === namespace && claimNamesOf(pod!).includes(name!)) this.#queue.add(key);
+      }
+    });
   }
 
   stop(): Promise<void> {

@@ -16,7 +16,7 @@ import {
   stringsIn,
 } from "@quorate/object";
 import { EventWriter } from "../pods/event-writer.ts";
-import type { ObjectCache } from "./object-cache.ts";
+import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
 
 /** What the binder watches. */
@@ -72,6 +72,8 @@ export class VolumeBinder {
   readonly #caches: VolumeCaches;
   readonly #events: EventWriter;
   readonly #controllers: readonly OwnerController[];
+  /** By `claimKeyOf`. */
+  readonly #volumesOf: (claimKey: string) => KubernetesObject[];
   /** The versions of claims that have had their event. */
   readonly #reported = new WeakSet<KubernetesObject>();
 
@@ -79,6 +81,7 @@ export class VolumeBinder {
     const { claims, volumes, classes, pods } = caches;
     this.#api = api;
     this.#caches = caches;
+    this.#volumesOf = volumes.indexBy(claimKeyOf);
     this.#events = new EventWriter(api, { component: NAME }, "PersistentVolumeClaim");
     const shared = { name: NAME, log, owned: [] };
     const ofClaims = new OwnerController({
@@ -95,13 +98,17 @@ export class VolumeBinder {
       sync: (volume) => this.#syncVolume(volume),
     });
     this.#controllers = [ofClaims, ofVolumes];
-    const retry = () => ofClaims.addAll([...claims.all()].filter((claim) => !isBound(claim)));
-    volumes.onChange(retry);
-    classes.onChange(retry);
-    pods.onChange((pod) => claimNamesOf(pod).length > 0 && retry());
-    claims.onChange((claim) =>
-      ofVolumes.addAll([...volumes.all()].filter((one) => isReservedFor(one, claim))),
-    );
+    const retry = (keys: readonly string[]) => ofClaims.addAll(keys.flatMap((key) => claims.find(key) ?? []));
+    const claimsByPhase = claims.indexBy((claim) => (isBound(claim) ? "bound" : "unbound"));
+    const retryAll = () => ofClaims.addAll(claimsByPhase("unbound"));
+    volumes.onChange((volume, before = volume) => {
+      // Claims that have lost a free volume to another try again without their backoff.
+      if (claimKeyOf(volume) === "" || claimKeyOf(before) === "") retryAll();
+      else retry([claimKeyOf(volume)]);
+    });
+    classes.onChange(retryAll);
+    pods.onChange((pod) => retry(claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`)));
+    claims.onChange((claim) => ofVolumes.addAll(this.#volumesOf(keyOf(claim))));
   }
 
   async stop(): Promise<void> {
@@ -130,8 +137,9 @@ export class VolumeBinder {
   async #volumeFor(claim: KubernetesObject): Promise<KubernetesObject | undefined> {
     const { volumes, classes, pods } = this.#caches;
     const wanted = stringIn(claim.spec, "volumeName");
-    const all = [...volumes.all()].filter(({ metadata }) => wanted === "" || metadata.name === wanted);
-    const reserved = all.find((one) => isReservedFor(one, claim));
+    const candidates = (claimKey: string) =>
+      this.#volumesOf(claimKey).filter(({ metadata }) => wanted === "" || metadata.name === wanted);
+    const reserved = candidates(keyOf(claim)).find((one) => isReservedFor(one, claim));
     if (reserved !== undefined) return reserved;
     const className = stringIn(claim.spec, "storageClassName");
     const storageClass = classes.find(`/${className}`);
@@ -146,7 +154,9 @@ export class VolumeBinder {
     ) {
       return undefined;
     }
-    const [smallest] = all.filter((one) => fits(one, claim)).sort((a, b) => sizeOf(a).compare(sizeOf(b)));
+    const [smallest] = candidates("")
+      .filter((one) => fits(one, claim))
+      .sort((a, b) => sizeOf(a).compare(sizeOf(b)));
     if (smallest !== undefined) return smallest;
     if (wanted === "" && stringIn(storageClass, "provisioner") === PROVISIONER) {
       return volumes.create(provisioned(claim, stringIn(storageClass, "reclaimPolicy")));
@@ -223,13 +233,15 @@ function referenceTo({ metadata: { namespace, name, uid } }: KubernetesObject) {
   return { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid };
 }
 
+/** The `namespace/name` of a volume's claim; "" if it has none. */
+function claimKeyOf({ spec }: KubernetesObject): string {
+  const reference = fieldOf(spec, "claimRef");
+  return reference === undefined ? "" : `${stringIn(reference, "namespace")}/${stringIn(reference, "name")}`;
+}
+
+/** For a volume that names the claim: not if it means a former claim of that name. */
 function isReservedFor({ spec }: KubernetesObject, { metadata }: KubernetesObject): boolean {
-  const reference = objectIn(spec, "claimRef");
-  return (
-    stringIn(reference, "name") === metadata.name &&
-    stringIn(reference, "namespace") === metadata.namespace &&
-    ["", metadata.uid].includes(stringIn(reference, "uid"))
-  );
+  return ["", metadata.uid].includes(stringIn(objectIn(spec, "claimRef"), "uid"));
 }
 
 function sizeOf({ spec }: KubernetesObject): Quantity {
@@ -245,7 +257,6 @@ function fits(volume: KubernetesObject, claim: KubernetesObject): boolean {
   const modes = stringsIn(volume.spec, "accessModes");
   return (
     volume.metadata.deletionTimestamp === undefined &&
-    fieldOf(volume.spec, "claimRef") === undefined &&
     ["storageClassName", "volumeMode"].every(
       (field) => stringIn(volume.spec, field) === stringIn(claim.spec, field),
     ) &&
