@@ -4,7 +4,7 @@
  */
 
 import type { UserInfo } from "@quorate/auth";
-import type { JsonObject, KubernetesObject } from "@quorate/object";
+import { cloneObject, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { DeleteOptions, ObjectStores, ResourceStore, WriteContext } from "@quorate/registry";
 import type { Admission, AdmissionRequest, Operation } from "./admission.ts";
 
@@ -82,7 +82,7 @@ class AdmittedStore implements ResourceStore {
       return this.#store.update(namespace, name, change, context, options);
     }
     const changeAdmitted: typeof change = async (current) => {
-      const before = current && structuredClone(current);
+      const before = current && cloneObject(current);
       const next = await change(current);
       await admission.mutate(this.#request(before ? "UPDATE" : "CREATE", context, next, before));
       return next;

@@ -2,7 +2,14 @@
  * Defaults of a custom resource's schema, filled in place from the outside in. A null counts as absent where
  * the schema does not allow it. Branches without a default are never visited.
  */
-import { entityTooLarge, type JsonObject, type JsonValue, ownField, setOwn } from "@quorate/object";
+import {
+  cloneJson,
+  entityTooLarge,
+  type JsonObject,
+  type JsonValue,
+  ownField,
+  setOwn,
+} from "@quorate/object";
 import type { SchemaNode } from "./schema-node.ts";
 
 /** Bound: defaults of items multiply, and so do lists that are defaults themselves. */
@@ -53,7 +60,7 @@ class Filling {
       throw entityTooLarge(`the defaults of its schema add more than ${ADDED_MIB_MAX} MiB to an object`);
     }
     if (typeof node.defaultValue !== "object") return node.defaultValue!;
-    const copy = structuredClone(node.defaultValue);
+    const copy = cloneJson(node.defaultValue);
     this.value(copy, node);
     return copy;
   }

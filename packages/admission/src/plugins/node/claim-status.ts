@@ -15,7 +15,7 @@ export function admitClaimStatus(node: string, request: AdmissionRequest): void 
 }
 
 function withoutOwnFields(claim: KubernetesObject): unknown {
-  const { metadata, status, ...rest } = structuredClone(claim) as KubernetesObject & { status?: object };
+  const { metadata, status, ...rest } = claim as KubernetesObject & { status?: object };
   const kept = Object.entries(status ?? {}).filter(([field]) => !OWN_FIELDS.includes(field));
   const { resourceVersion, managedFields, ...meta } = metadata as typeof metadata & {
     managedFields?: unknown;
