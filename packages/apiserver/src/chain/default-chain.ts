@@ -37,6 +37,7 @@ import { StaleCacheFilter } from "./stale-cache-filter.ts";
 import type { StoreOutageFilter } from "./store-outage-filter.ts";
 import { TimingFilter } from "./timing-filter.ts";
 import { transportSecurityFilter } from "./transport-security-filter.ts";
+import { WritePaceFilter } from "./write-pace-filter.ts";
 
 /** What the filters share with the rest of the server. */
 export interface ChainDependencies {
@@ -90,6 +91,7 @@ export async function defaultChain(
     flows // WithPriorityAndFairness, or else WithMaxInFlightLimit
       ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
       : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
+    new WritePaceFilter(clock),
     new AuthorizationFilter(authorizer), // WithAuthorization
     limits.tunnelBytesPerSecond > 0 && bandwidthFilter(limits.tunnelBytesPerSecond),
     faults && new FaultFilter(faults, clock),
