@@ -1,6 +1,6 @@
 /**
- * Whether a cluster goes on while one client floods the server with large lists: leases of nodes, and small
- * requests of others, alone and beside the flood. And what fairness costs: of a request that finds free seats.
+ * Whether a cluster goes on while one client floods the server with large lists, or with writes: leases of
+ * nodes, and small requests of others, alone and beside each flood. And what APF costs a request.
  */
 import { CATCH_ALL_LEVEL, FlowControl, ONE_SEAT } from "@quorate/flow";
 import { jobOf, type MeasureOptions, runOn } from "../measure.ts";
@@ -12,9 +12,10 @@ import { getWorkload } from "../workloads/index.ts";
 import { type Experiment, type Finding, type Lab, settled } from "./experiment.ts";
 
 const SCALE = {
-  smoke: { nodes: 5, lists: 20, objects: 200, seconds: 2 },
-  full: { nodes: 100, lists: 500, objects: 5_000, seconds: 20 },
+  smoke: { nodes: 5, lists: 20, writes: 20, objects: 200, seconds: 2 },
+  full: { nodes: 100, lists: 500, writes: 400, objects: 5_000, seconds: 20 },
 };
+const ORDINARY = ["lease renewals", "small requests"];
 const RATIO_MAX = 2;
 /** A lease that is not renewed for so long is lost. */
 const LEASE_MS = 40_000;
@@ -32,7 +33,8 @@ async function flooded(lab: Lab, target: Target, say: Say): Promise<void> {
   };
   const ordinary = [job("heartbeats"), job("small-requests")];
   const flood = job("one-clients-flood");
-  for (const one of [...ordinary, flood])
+  const writeFlood = job("write-flood");
+  for (const one of [...ordinary, flood, writeFlood])
     await runOn(target, lab.options.pool, [{ ...one, phase: "prepare" }]);
   await settled(lab.size);
   lab.note("a cluster at work");
@@ -42,7 +44,7 @@ async function flooded(lab: Lab, target: Target, say: Say): Promise<void> {
   lab.note(`${parameters.lists} lists of ${parameters.objects} objects at a time beside it`);
   const beside = await runOn(target, lab.options.pool, [...ordinary, flood]);
   sampler.stop();
-  for (const [i, name] of ["lease renewals", "small requests"].entries()) {
+  for (const [i, name] of ORDINARY.entries()) {
     const [alone, with_] = [quiet[i]!, beside[i]!];
     const p99 = percentilesOf(with_.latencies).p99;
     say(`${name}: p99 alone`, percentilesOf(alone.latencies).p99, "ms");
@@ -56,6 +58,16 @@ async function flooded(lab: Lab, target: Target, say: Say): Promise<void> {
   say("lists refused with a 429", lists.errors["429"] ?? 0, "lists");
   say("lists broken", errorsOf(lists.errors) - (lists.errors["429"] ?? 0), "lists");
   say("growth of the memory", (sampler.peakBytes - before) / 1e6, "MB", GROWTH_MB_MAX);
+  lab.note(`${parameters.writes} creates at a time beside it`);
+  const besideWrites = await runOn(target, lab.options.pool, [...ordinary, writeFlood]);
+  for (const [i, name] of ORDINARY.entries()) {
+    const { latencies, errors } = besideWrites[i]!;
+    say(`${name}: p99 beside the write flood`, percentilesOf(latencies).p99, "ms");
+    say(`${name}: refused or broken beside the write flood`, errorsOf(errors), "requests", 0);
+  }
+  const writes = besideWrites[2]!;
+  say("creates served", writes.latencies.length / parameters.seconds, "/s");
+  say("creates refused or broken", errorsOf(writes.errors), "creates");
 }
 
 function errorsOf(errors: Readonly<Record<string, number>>): number {
@@ -124,7 +136,7 @@ async function run(lab: Lab): Promise<Finding[]> {
   return findings;
 }
 
-/** One client's lists beside a cluster at work, one member. */
+/** One client's lists or writes beside a cluster at work, one member. */
 export const flood: Experiment = {
   name: "flood",
   title: "a cluster goes on while one client floods its server",

@@ -53,7 +53,7 @@ async function runPausedWatch(context: ApiContext, recorder: Recorder): Promise<
   recorder.fact("relists", relists);
 }
 
-/** So many at a time for as long as `seconds` says; whatever is no 200 is a failure. */
+/** So many at a time for as long as `seconds` says; any status but 200 and 201 is a failure. */
 export async function untilTimeIsOver(
   context: ApiContext,
   recorder: Recorder,
@@ -72,7 +72,7 @@ export async function untilTimeIsOver(
       }));
       const ended = performance.now();
       recorder.received(receivedBytes);
-      if (status !== 200) recorder.failed(status === 0 ? "broken" : String(status));
+      if (status !== 200 && status !== 201) recorder.failed(status === 0 ? "broken" : String(status));
       else recorder.samples.add(ended - started, performance.timeOrigin + ended);
     }
   };

@@ -1,6 +1,6 @@
 /**
- * A cluster at work, and one client that lists all there is again and again. Everybody has a name of their
- * own, as the admin's requests are exempt from priority and fairness.
+ * A cluster at work, and one client that lists all there is again and again, or writes hundreds of objects
+ * at a time. That writer is the admin, whom APF exempts; everybody else has a name of their own.
  */
 import type { ApiRequest } from "../client/api-client.ts";
 import { pause } from "../pause.ts";
@@ -49,6 +49,27 @@ function lease(index: number): string {
     },
   });
 }
+
+const container = (name: string) => ({
+  name,
+  image: "example.com/app:1",
+  env: Array.from({ length: 8 }, (_, i) => ({ name: `SETTING_${i}`, value: `value-${i}` })),
+  resources: { requests: { cpu: "100m", memory: "128Mi" } },
+  readinessProbe: { httpGet: { path: "/ready", port: 8080 } },
+});
+
+const DEPLOYMENT = JSON.stringify({
+  kind: "Deployment",
+  apiVersion: "apps/v1",
+  metadata: { generateName: "app-" },
+  spec: {
+    selector: { matchLabels: { app: "flood" } },
+    template: {
+      metadata: { labels: { app: "flood" } },
+      spec: { containers: ["app", "proxy"].map(container) },
+    },
+  },
+});
 
 /** Clients that each send a request every so often, however long the last one took. */
 interface Paced {
@@ -146,5 +167,20 @@ export const floodWorkloads: readonly ApiWorkload[] = [
         if (answer.status === TOO_MANY) await pause(RETRY_MS);
         return answer;
       }),
+  },
+  {
+    ...heading,
+    name: "write-flood",
+    title: "the admin with many creates at a time",
+    connections: 8,
+    prepare: (context) => fill(context, 1),
+    run: (context, recorder) =>
+      untilTimeIsOver(context, recorder, context.parameters["writes"] ?? 1, () =>
+        context.api.send({
+          method: "POST",
+          path: `/apis/apps/v1/namespaces/${context.namespace}/deployments`,
+          body: DEPLOYMENT,
+        }),
+      ),
   },
 ];
