@@ -169,6 +169,17 @@ test("a revision is decoded once for all counts and quotas, and equal usages are
   );
 });
 
+test("equal usages of different formats are not shared", async (t) => {
+  const plane = await controlPlane(t);
+  const measure = usageMeter(quotaOf("all", {}), plane.store("", "pods").resource);
+  const twice = (...amounts: string[]) => {
+    const containers = amounts.map((memory) => ({ resources: { requests: { memory } } }));
+    const pod = { decodeSparsely: () => ({ metadata: {}, spec: { containers } }) } as unknown as StoredObject;
+    return String(measure(pod).resources.get("requests.memory")!.times(2));
+  };
+  t.deepEqual([twice("2Ki", "512"), twice("2560")], ["5Ki", "5120"]);
+});
+
 test("a resource that can't be listed keeps its usage, and the others are still counted", async (t) => {
   const { plane, untilUsed } = await startedPlane(t);
   await createPod(plane, "a", "1");

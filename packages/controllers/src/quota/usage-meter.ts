@@ -47,7 +47,8 @@ export function usageMeter(quota: KubernetesObject, resource: ResourceTable): Us
 
 function measure(object: KubernetesObject, resource: ResourceTable): Usage {
   const resources = usageOf(object, resource);
-  const text = [...resources].join();
+  // The format shows only in a sum: 2Ki + 512 prints as 2560, and twice that as 5Ki.
+  const text = [...resources].map(([name, quantity]) => `${name} ${quantity} ${quantity.format}`).join();
   const usage = shared.get(text) ?? { resources, text };
   shared.set(text, usage);
   const { deletionTimestamp, deletionGracePeriodSeconds: grace } = object.metadata;
