@@ -62,13 +62,20 @@ export class MemberPlan {
     }
     const extra = conf.voters.length > 3 ? conf.voters : conf.learners;
     const doomed = extra[random.int(Math.max(1, extra.length))];
-    if (doomed === undefined) return false;
+    if (doomed === undefined || this.#risksQuorum(doomed, conf.voters)) return false;
     if (dice === 9 && members.size < MACHINES_MAX) {
       this.#replace(doomed);
       return true;
     }
     this.#ask("remove", doomed);
     return true;
+  }
+
+  /** Without the strict check, two removals at once can leave a damaged voter as one of two. */
+  #risksQuorum(doomed: MemberId, voters: readonly MemberId[]): boolean {
+    const { profile, members } = this.#cluster;
+    if (profile.strictReconfigCheck || !voters.includes(doomed)) return false;
+    return voters.some((id) => id !== doomed && members.get(id)?.machine.hasRotted);
   }
 
   /** Replaces members whose data is gone, one step a call; true while there is something to do. */
