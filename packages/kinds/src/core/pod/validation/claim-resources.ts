@@ -16,8 +16,7 @@ function resourcesOfClaim(claim: NodeAllocatableResourceClaimStatus, containers:
   const add = (name: string, amount: Quantity) => addAll(total, new Map([[name, amount]]));
   for (const { name, quantity } of claim.mapping ?? []) add(name, Quantity.parse(quantity ?? "0"));
   for (const { name, perPod = "0", perContainer = "0" } of claim.overhead ?? []) {
-    const { unscaled, scale, format } = Quantity.parse(perContainer);
-    add(name, Quantity.parse(perPod).add(new Quantity(unscaled * BigInt(containers), scale, format)));
+    add(name, Quantity.parse(perPod).add(Quantity.parse(perContainer).times(containers)));
   }
   return total;
 }
