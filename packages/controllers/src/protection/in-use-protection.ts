@@ -51,14 +51,8 @@ export class InUseProtection implements Controller {
         log("warn", `${this.name} could not sync an object yet`, { namespace, why }),
     });
     this.#queue = queue;
-    const changed = (namespace: string, name: string) => {
-      if (this.#held.has(`${namespace}/${name}`)) queue.add(namespace, name);
-    };
-    const restarted = () => {
-      for (const key of this.#held) queue.add(...(key.split("/") as [string, string]));
-    };
     this.#counts = this.#options.users.map(
-      (one) => new UseCounts(this.#context, one, { changed, restarted }),
+      (one) => new UseCounts(this.#context, one, { keys: this.#held, queue }),
     );
     this.#informer = new ObjectInformer(
       { store: this.#store, clock, log },

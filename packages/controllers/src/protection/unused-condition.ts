@@ -50,14 +50,7 @@ export class UnusedCondition implements Controller {
     const counts: UseCounts = new UseCounts(
       this.#context,
       { resource: "pods", usesOf: activeClaimsOf },
-      {
-        changed: (namespace, name) => {
-          if (this.#tracked.has(`${namespace}/${name}`)) queue.add(namespace, name);
-        },
-        restarted: () => {
-          for (const key of this.#tracked) queue.add(...(key.split("/") as [string, string]));
-        },
-      },
+      { keys: this.#tracked, queue },
     );
     const forget = (claim: StoredObject) => void this.#tracked.delete(keyOf(claim));
     this.#informer = new ObjectInformer(

@@ -10,6 +10,7 @@ import {
   type UnreadableObject,
 } from "@quorate/registry";
 import type { ControllerContext } from "../controller.ts";
+import type { NamespaceQueue } from "./namespace-queue.ts";
 
 /** Names a use of an object. With `controllerUid` it counts only if that is the object's controller. */
 export function useOf(namespace: string, name: string, controllerUid = ""): string {
@@ -24,30 +25,29 @@ export interface Users {
   readonly usesOf: (user: StoredObject) => readonly string[];
 }
 
-/** Told when `isUsed` may have another result. */
-export interface UseHandlers {
-  /** An object has got its first user, or lost its last. */
-  readonly changed: (namespace: string, name: string) => void;
-  /** All users are counted anew, and any object may have lost its last. */
-  readonly restarted: () => void;
+/** The objects that are queued again when `isUsed` may have another result for them. */
+export interface Subscribers {
+  /** Each is `namespace/name`. */
+  readonly keys: ReadonlySet<string>;
+  readonly queue: NamespaceQueue;
 }
 
 /** Watches from the first `isUsed` until `stop`: a cluster that never asks is spared a watcher. */
 export class UseCounts {
   readonly #context: ControllerContext;
   readonly #store: ResourceStore;
-  readonly #handlers: UseHandlers;
+  readonly #subscribers: Subscribers;
   readonly #informer: ObjectInformer;
   /** By `namespace/name` of the users that have any. */
   readonly #uses = new Map<string, readonly string[]>();
   readonly #counts = new Map<string, number>();
   #isStopped = false;
 
-  constructor(context: ControllerContext, { resource, usesOf }: Users, handlers: UseHandlers) {
+  constructor(context: ControllerContext, { resource, usesOf }: Users, subscribers: Subscribers) {
     const { stores, clock, log } = context;
     this.#context = context;
     this.#store = stores.store("", resource);
-    this.#handlers = handlers;
+    this.#subscribers = subscribers;
     const remove = (user: UnreadableObject) => this.#set(user, []);
     this.#informer = new ObjectInformer(
       { store: this.#store, clock, log, skipsUnreadable: true },
@@ -58,7 +58,8 @@ export class UseCounts {
         restarted: (isRelist) => {
           this.#uses.clear();
           this.#counts.clear();
-          if (isRelist) handlers.restarted();
+          // Any object may have lost its last user.
+          if (isRelist) for (const key of subscribers.keys) this.#requeue(key);
         },
       },
     );
@@ -105,8 +106,12 @@ export class UseCounts {
   #count(use: string, by: number): void {
     const wasUsed = this.#counts.has(use);
     addCount(this.#counts, use, by);
-    if (wasUsed && this.#counts.has(use)) return;
-    const [namespace = "", name = ""] = use.split("/");
-    this.#handlers.changed(namespace, name);
+    if (!wasUsed || !this.#counts.has(use)) this.#requeue(use);
+  }
+
+  #requeue(useOrKey: string): void {
+    const { keys, queue } = this.#subscribers;
+    const [namespace = "", name = ""] = useOrKey.split("/");
+    if (keys.has(`${namespace}/${name}`)) queue.add(namespace, name);
   }
 }
