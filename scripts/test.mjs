@@ -38,7 +38,7 @@ const ENVIRONMENT = {
 const children = new Set();
 
 /** Runs a program of node_modules/.bin, hands its output on line by line, resolves with its exit code. */
-function run(program, args, onLine = () => {}) {
+function run(program, args, onLine) {
   const windows = process.platform === "win32";
   const child = spawn(join(BIN, windows ? `${program}.cmd` : program), args, {
     cwd: ROOT,
@@ -48,14 +48,11 @@ function run(program, args, onLine = () => {}) {
   });
   children.add(child);
   for (const stream of [child.stdout, child.stderr]) {
-    createInterface({ input: stream, crlfDelay: Number.POSITIVE_INFINITY }).on("line", (line) => {
-      process.stdout.write(`${line}\n`);
-      onLine(stripVTControlCharacters(line));
-    });
+    createInterface({ input: stream, crlfDelay: Number.POSITIVE_INFINITY }).on("line", onLine);
   }
   return new Promise((resolve) => {
     child.once("error", (error) => {
-      process.stdout.write(`${program}: ${error.message}\n`);
+      onLine(`${program}: ${error.message}`);
       resolve(1);
     });
     child.once("close", (code) => {
@@ -74,21 +71,39 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
 
 const count = new TestCount();
 
-for (const [title, program, ...args] of [
+function print(line) {
+  process.stdout.write(`${line}\n`);
+}
+
+function printAndCount(line) {
+  print(line);
+  count.readLine(stripVTControlCharacters(line));
+}
+
+// These run side by side, since each mostly uses one core.
+const checks = [
   ["types", "tsc", "--noEmit", "-p", "tsconfig.json"],
   ["format and lint", "biome", "check", "--error-on-warnings"],
   ["tidy", "ava", "--config", "scripts/ava.config.js"],
-]) {
-  process.stdout.write(`\n== ${title}\n`);
+].map(([title, program, ...args]) => {
+  const lines = [];
+  return { title, program, lines, ended: run(program, args, (line) => lines.push(line)) };
+});
+
+for (const { title, program, lines, ended } of checks) {
+  print(`\n== ${title}`);
+  const exitCode = await ended;
   if (program === "ava") {
     count.startRun();
-    count.endRun(await run(program, args, (line) => count.readLine(line)));
+    for (const line of lines) printAndCount(line);
+    count.endRun(exitCode);
   } else {
-    count.add(title, await run(program, args));
+    for (const line of lines) print(line);
+    count.add(title, exitCode);
   }
 }
 
-process.stdout.write("\n== packages\n");
+print("\n== packages");
 count.startRun();
 const turbo = [
   "run",
@@ -104,7 +119,7 @@ const turbo = [
   "--",
   `--config=${join(ROOT, "scripts", "test-groups", "ava-config.mjs")}`,
 ];
-count.endRun(await run("turbo", turbo, (line) => count.readLine(line)));
+count.endRun(await run("turbo", turbo, printAndCount));
 
-process.stdout.write(`\n${count.summary().join("\n")}\n`);
+print(`\n${count.summary().join("\n")}`);
 process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;

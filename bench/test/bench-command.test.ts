@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
+import { readBenchOptions } from "../src/bench-options.ts";
 import { experiments } from "../src/experiments/index.ts";
 import type { Measurement } from "../src/measure.ts";
 import type { Skipped } from "../src/run-plan.ts";
@@ -54,8 +55,10 @@ test("a flag that can't be used is refused in one line that names it", async (t)
   const unknown = await runCommand("main.ts", ["--only", "creat"]);
   t.is(unknown.code, 1);
   t.regex(unknown.stderr, /^bench: --only: there is no "creat"; there are: create, /);
-  const rounds = await runCommand("main.ts", ["--rounds", "0"]);
-  t.is(rounds.stderr, 'bench: --rounds must be a whole number from 1 on, not "0"\n');
-  const protocol = await runCommand("main.ts", ["--protocol", "h3"]);
-  t.is(protocol.stderr, 'bench: --protocol must be h2 or http1, not "h3"\n');
+  t.throws(() => readBenchOptions(["--rounds", "0"]), {
+    message: '--rounds must be a whole number from 1 on, not "0"',
+  });
+  t.throws(() => readBenchOptions(["--protocol", "h3"]), {
+    message: '--protocol must be h2 or http1, not "h3"',
+  });
 });

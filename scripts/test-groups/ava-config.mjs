@@ -11,7 +11,7 @@ const RUNS_ALONE = /^\/\/ Runs in its own process: /m;
 const RUN_FILES = new URL("run-files.mjs", import.meta.url);
 const USE_BUILD = new URL("use-build.mjs", import.meta.url);
 /** In turbo.json their tests depend on the build. */
-const USES_BUILD = ["@quorate/bench", "@quorate/e2e"];
+const USES_BUILD = ["@quorate/bench", "@quorate/e2e", "quorate"];
 
 function writeGroup(projectDir, name, files) {
   const paths = JSON.stringify(files.map((file) => join(projectDir, file)));
@@ -23,11 +23,9 @@ function writeGroup(projectDir, name, files) {
 
 export default function configure({ projectDir }) {
   const read = (file) => readFileSync(join(projectDir, file), "utf8");
-  const { name, ava } = JSON.parse(read("package.json"));
-  if (USES_BUILD.includes(name)) {
-    const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} --import=${USE_BUILD}`;
-    return { ...ava, environmentVariables: { NODE_OPTIONS } };
-  }
+  const { name, ava: own } = JSON.parse(read("package.json"));
+  const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} --import=${USE_BUILD}`;
+  const ava = USES_BUILD.includes(name) ? { ...own, environmentVariables: { NODE_OPTIONS } } : own;
   if (basename(dirname(projectDir)) !== "packages") return ava;
 
   const files = globSync(ava.files, { cwd: projectDir }).sort();

@@ -1,7 +1,7 @@
 /**
- * Loaded into the processes of the end-to-end and benchmark tests under `npm test` (`--import`): the
- * `quorate` command then runs what `npm run build` made. They start members by the dozen, and the bundle
- * starts in two thirds of the time. The tests of `packages/quorate` run the command from the sources.
+ * Loaded under `npm test` (`--import`) into the tests that start members by the dozen: the `quorate` command
+ * then runs what `npm run build` made, which starts in two thirds of the time. A test that empties
+ * NODE_OPTIONS gets the sources.
  */
 import * as nodeModule from "node:module";
 

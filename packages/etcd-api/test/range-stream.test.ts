@@ -1,3 +1,4 @@
+import { deepStrictEqual } from "node:assert";
 import { finishSteps } from "@quorate/base";
 import test from "ava";
 import { messageCodec } from "../src/codec/message-codec.ts";
@@ -56,7 +57,8 @@ test("the pieces of a range make up the response that Range gives", async (t) =>
   ];
   for (const request of asked) {
     const pieces = await piecesOf(client, request);
-    t.deepEqual(whole(pieces), await client.call("KV/Range", request));
+    // AVA compares buffers byte by byte, which takes seconds for these megabytes.
+    deepStrictEqual(whole(pieces), await client.call("KV/Range", request));
     t.true(pieces.slice(0, -1).every((piece) => !piece.header && !piece.more && piece.count === 0));
   }
   t.true((await piecesOf(client, all)).length > 2, "a megabyte comes in pieces");

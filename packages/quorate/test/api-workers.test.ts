@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { freePorts } from "@quorate/base/free-ports";
 import { shareOut } from "@quorate/server/share-out";
 import test, { type ExecutionContext } from "ava";
-import { type RunningCommand, runCommand, untilLine } from "./support/run-command.ts";
+import { FROM_SOURCES, type RunningCommand, runCommand, untilLine } from "./support/run-command.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const SECRETS = "/api/v1/namespaces/default/secrets";
@@ -64,7 +64,7 @@ class Member {
       "api-workers": 2,
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    this.#command = await untilLine(t, ["serve", ...args], /ready to serve requests/);
+    this.#command = await untilLine(t, ["serve", ...args], /ready to serve requests/, FROM_SOURCES);
     return this.#command;
   }
 

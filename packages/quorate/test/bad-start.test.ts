@@ -88,7 +88,7 @@ test("a damaged log stops the start with file and offset, and the rest stays as 
   await writeFile(log, content);
   const line = oneLine(await runCommand(args));
   t.regex(line, /0000000000000001\.wal is damaged at offset \d+/);
-  t.deepEqual(await readFile(log), content);
+  t.true(content.equals(await readFile(log)));
 });
 
 test("certificates that can't be used are named with the flag they came from", async (t) => {

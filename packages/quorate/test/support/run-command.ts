@@ -12,8 +12,11 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-function start(args: readonly string[]): ChildProcess {
-  return spawn(process.execPath, [COMMAND, ...args], { stdio: ["ignore", "pipe", "pipe"] });
+/** Without the options of `npm test`, the command runs the sources as it does for `npm start`. */
+export const FROM_SOURCES = { ...process.env, NODE_OPTIONS: "" };
+
+function start(args: readonly string[], env = process.env): ChildProcess {
+  return spawn(process.execPath, [COMMAND, ...args], { env, stdio: ["ignore", "pipe", "pipe"] });
 }
 
 /** Resolves once it has ended by itself; what takes too long is killed, which shows as no exit code. */
@@ -44,8 +47,9 @@ export async function untilLine(
   t: { teardown(run: () => unknown): void },
   args: readonly string[],
   wanted: RegExp,
+  env?: NodeJS.ProcessEnv,
 ): Promise<RunningCommand> {
-  const child = start(args);
+  const child = start(args, env);
   const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
   t.teardown(() => {
     child.kill("SIGKILL");
