@@ -4,18 +4,13 @@
  */
 import { hasCode } from "@quorate/base";
 import { expired, type KubernetesObject, resourceNotFound, StatusError } from "@quorate/object";
-import {
-  apiVersionOf,
-  type Kind,
-  type KindVersions,
-  type ResourceTable,
-  type SchemaRegistry,
-} from "@quorate/schema";
+import { apiVersionOf, type Kind, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
 import { TypedEvent } from "./cache/cache-event.ts";
 import type { HistoryPiece } from "./cache/history-piece.ts";
 import { type CursorStart, ObjectCursor } from "./cache/object-cursor.ts";
 import { plainObject } from "./cache/plain-object.ts";
 import type { Scope } from "./cache/wake-list.ts";
+import { type CrdHistory, changeOf } from "./crd/crd-history.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import { readPage } from "./read-page.ts";
 import type { ResourceBase } from "./resource-base.ts";
@@ -34,6 +29,7 @@ export class ObjectWatcher {
   readonly #resource: ResourceTable;
   readonly #schema: SchemaRegistry;
   readonly #kind: Kind;
+  readonly #crdHistory: CrdHistory | undefined;
   /** Each with the scope under which it is counted, if it is. */
   readonly #cursors = new Map<ObjectCursor, Scope | undefined>();
   /** The newest bookmark of each kind, shared by watchers that request one at the same revision. */
@@ -49,7 +45,9 @@ export class ObjectWatcher {
   /** The newest table of this version that is known to show objects alike. */
   #compatible: ResourceTable;
 
-  constructor(base: ResourceBase, resource: ResourceTable, schema: SchemaRegistry) {
+  /** `crdHistory` is given for a custom resource. */
+  constructor(base: ResourceBase, resource: ResourceTable, schema: SchemaRegistry, crdHistory?: CrdHistory) {
+    this.#crdHistory = crdHistory;
     this.#base = base;
     this.#resource = resource;
     this.#compatible = resource;
@@ -141,7 +139,11 @@ export class ObjectWatcher {
         initial: (await readPage(view, { ...initial, reportsUnreadable: options.reportsUnreadable })).items,
       };
     }
-    if (!fromNow) return { revision: Number(requested) };
+    if (!fromNow) {
+      if (this.#crdHistory && !options.asStored)
+        await this.#crdHistory.requireUnchangedSince(Number(requested));
+      return { revision: Number(requested) };
+    }
     if (requested === "") await base.freshness.latest();
     return { revision: base.feed.revision };
   }
@@ -211,14 +213,6 @@ export class ObjectWatcher {
     else this.#bookmark = event;
     return event;
   };
-}
-
-/** The 410 for a watch whose objects may be shown differently now; undefined if they are not. */
-function changeOf(before: KindVersions, now: KindVersions | undefined): StatusError | undefined {
-  if (now?.readDefaults() !== before.readDefaults()) return expired("the defaults of the CRD have changed");
-  if (now.prunesMoreThan(before)) return expired("the schema of the CRD prunes fields that it kept before");
-  if ((before.webhook === undefined) === (now.webhook === undefined)) return undefined;
-  return expired("the conversion strategy of the CRD has changed");
 }
 
 /** Compat: a bookmark is Go's zero value of its kind. Conversions and printers rely on its structs. */

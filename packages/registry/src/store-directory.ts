@@ -17,6 +17,7 @@ import { FieldSetCache } from "./cache/field-set-cache.ts";
 import { ResourceCache } from "./cache/resource-cache.ts";
 import { encodeStored, inStoredOrder } from "./cache/stored-bytes.ts";
 import { compactStored } from "./compact-stored.ts";
+import { CrdHistory } from "./crd/crd-history.ts";
 import { customResourceHooks } from "./crd/custom-resource-hooks.ts";
 import { GenericStore } from "./generic-store.ts";
 import { kindHooks } from "./kinds/kind-hooks.ts";
@@ -102,8 +103,16 @@ export class StoreDirectory {
 
   /** The cache of a built-in resource, which loads with the feed's start. */
   cacheOf(group: string, resource: string): ResourceCache {
+    return this.#builtinBase(group, resource).cache;
+  }
+
+  #builtinBase(group: string, resource: string): ResourceBase {
     const table = this.#options.schema.findKnownResource(group, "v1", resource)!;
-    return (this.#bases.get(table.keyPrefix) ?? this.#openBase(table, false)).cache;
+    return this.#bases.get(table.keyPrefix) ?? this.#openBase(table, false);
+  }
+
+  get #crds(): ResourceBase {
+    return this.#builtinBase("apiextensions.k8s.io", "customresourcedefinitions");
   }
 
   /** What the versions of a resource share, once one of them has been requested. */
@@ -267,7 +276,8 @@ export class StoreDirectory {
       encode: (object, asProtobuf) => (asProtobuf && cache.messages?.encode(object)) || encodeStored(object),
       isStale: isStale && ((key: string) => isStale(cache.prefix + key)),
     };
-    const watcher = new ObjectWatcher(base, resource, schema);
+    const crdHistory = own && new CrdHistory(this.#crds, resource, schema);
+    const watcher = new ObjectWatcher(base, resource, schema, crdHistory);
     this.#watchers.add(watcher);
     if (versions === undefined) return new GenericStore(environment, watcher);
     return this.#versionedStore(environment, watcher, kind, versions);

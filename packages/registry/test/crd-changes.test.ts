@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { builtinSchema } from "@quorate/kinds";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import test from "ava";
+import type { ResourceStore } from "../src/index.ts";
 import { definition, dial, namesOf, open, selecting, text, version } from "./support/dials.ts";
 import { FaultyKv } from "./support/faulty-kv.ts";
 import { configMap, context, openStores } from "./support/open-stores.ts";
@@ -160,4 +161,29 @@ test("a selectable field that holds an object, from an earlier schema, is empty"
     resource.customKind!.fieldText(() => ({ toString: "x" }) as never, "spec.ref"),
     "",
   );
+});
+
+test("a watch can't resume from before its CRD pruned or defaulted more, on any server", async (t) => {
+  const having = (spec: JsonObject) => definition([version("v1", spec, true)]);
+  const { dials, change, stores, kv } = await open(t, having({ a: text() }));
+  const revisions: number[] = [];
+  const defaulted = { a: text({ default: "1" }) };
+  for (const spec of [{ ...defaulted, b: text() }, defaulted, { ...defaulted, c: text() }]) {
+    revisions.push((await dials("v1").list({ namespace: "" })).revision);
+    await change(having(spec));
+  }
+  await stores.latest();
+  const added = `ADDED x@${(await dials("v1").create(dial("v1", "x", {}), context("ns"))).revision}`;
+  const later = await openStores(t, { kv, schema: builtinSchema() });
+  const resumed = async (store: ResourceStore, revision: number, asStored = false) => {
+    const options = { namespace: "", allowBookmarks: false, resourceVersion: String(revision), asStored };
+    return (await new WatchReader(await store.watch(options)).until(1))[0];
+  };
+  for (const store of [dials("v1"), later.stores.store("example.com", "dials")]) {
+    const firsts = await Promise.all(revisions.map((revision) => resumed(store, revision)));
+    t.deepEqual(firsts, ["ERROR 410", "ERROR 410", added]);
+    t.is(await resumed(store, revisions[0]!, true), added);
+  }
+  await kv.compact({ revision: revisions[2]! + 1 });
+  t.is(await resumed(dials("v1"), revisions[2]!), "ERROR 410", "its CRD of that time is not known");
 });
