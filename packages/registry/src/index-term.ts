@@ -1,4 +1,4 @@
-/** Chooses the one equality or `in` of a list's or watch's selectors by which its objects are indexed. */
+/** Chooses the one requirement of a list's or watch's selectors by which its objects are indexed. */
 import type { FieldSelector, LabelSelector } from "@quorate/object";
 import { ownField } from "@quorate/object";
 import type { Kind } from "@quorate/schema";
@@ -38,7 +38,17 @@ export function indexTermsOf(
     return { id: `label ${key}`, isLabel: true, values, read };
   });
   labelTerms.sort((a, b) => a.values.length - b.values.length);
-  return [...fieldTerms(true), ...labelTerms, ...fieldTerms(false)];
+  const keyTerms = (labels?.requirements ?? [])
+    .filter(({ operator }) => operator === "exists")
+    .slice(0, TERMS_MAX)
+    .map(({ key }) => keyTerm(key));
+  return [...fieldTerms(true), ...labelTerms, ...fieldTerms(false), ...keyTerms];
+}
+
+/** All objects that have the label are under one value. */
+function keyTerm(key: string): IndexTerm {
+  const read = readable((object) => (ownField(object.labels ?? {}, key) === undefined ? ABSENT : ""));
+  return { id: `has ${key}`, isLabel: true, values: [""], read };
 }
 
 /**

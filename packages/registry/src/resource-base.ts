@@ -23,6 +23,8 @@ import type { Selection } from "./selection.ts";
 
 /** Fewer objects are scanned: an index would cost every write more than it saves a list. */
 const INDEXED_OBJECTS_MIN = 256;
+/** Bound: values of an `in` under which a watcher waits; it is filed under each after every event. */
+const WATCHED_VALUES_MAX = 16;
 
 /** Options of a ResourceBase. */
 export interface ResourceBaseOptions {
@@ -72,11 +74,10 @@ export class ResourceBase implements ResourceExtent {
     return selection.terms && narrowestTerm(selection.terms, this.cache.tree, selection);
   }
 
-  /** The same for its events. A watcher waits under one value. */
+  /** The same for its events. */
   watchedTermOf(selection: Selection): Scope["term"] {
-    const terms = selection.terms?.filter(({ values }) => values.length === 1);
-    const term = terms && narrowestTerm(terms, this.cache.tree, selection);
-    return term && { id: term.id, read: term.read, value: term.values[0]! };
+    const terms = selection.terms?.filter(({ values }) => values.length <= WATCHED_VALUES_MAX);
+    return terms && narrowestTerm(terms, this.cache.tree, selection);
   }
 
   /** Builds the index of a selection's term, if a scan would be long; a promise while that takes. */

@@ -51,7 +51,7 @@ test("watchers that resume miss nothing, and share a few reads after a restart",
     { namespace: "ns0", labelSelector: parseLabelSelector("node=1") },
     { namespace: "ns0", fieldSelector: parseFieldSelector("metadata.name=m3") },
     { fieldSelector: parseFieldSelector("metadata.name=m4") },
-    ...["node=0", "node=1", "node=2,step!=1", "node!=0", "step=2"].map((text) => ({
+    ...["node=0", "node=1", "node=2,step!=1", "node!=0", "step=2", "node in (2,0)"].map((text) => ({
       labelSelector: parseLabelSelector(text),
     })),
   ];
@@ -194,7 +194,7 @@ test("a watcher of one value skips the ring's other events, also where the ring 
   };
   for (let sequence = 0; sequence < 1_100; sequence++) push(sequence, sequence < 50 ? 0 : 100_000);
   const skip = (value: string, from: number) =>
-    ring.skipFor({ term: { id: "name", value, read } }, from, 1_099);
+    ring.skipFor({ term: { id: "name", values: [value], read } }, from, 1_099);
   t.is(ring.first, 50);
   // The last segment is not full yet.
   t.deepEqual([skip("n7", 50), skip("n7", 508), skip("n60", 60), skip("none", 50)], [507, 1_007, 60, 1_024]);

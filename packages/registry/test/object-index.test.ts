@@ -128,6 +128,7 @@ test(`indexed lists equal a scan, with changes during and after the build (seed 
     [{ fieldSelector: parseFieldSelector("spec.nodeName=decoy") }, () => false],
     [{ labelSelector: parseLabelSelector("app=web") }, ({ metadata }) => metadata.labels!.app === "web"],
     [{ labelSelector: parseLabelSelector("app in (db,web,x)") }, ({ metadata }) => "app" in metadata.labels!],
+    [{ labelSelector: parseLabelSelector("app") }, ({ metadata }) => "app" in metadata.labels!],
   ];
   for (let round = 0; round < 3; round++) {
     const building = Promise.all(selections.map(([options]) => pagedNames(pods, options)));
@@ -150,7 +151,7 @@ test(`indexed lists equal a scan, with changes during and after the build (seed 
 test("lists and watches go by the narrowest requirement, whatever its place in the selector", async (t) => {
   const { kv, stores } = await openStores(t);
   const put = (i: number) => {
-    const labels = { component: "server", instance: `i${i % 100}` };
+    const labels = { component: "server", instance: `i${i % 100}`, ...(i === 7 && { owner: "" }) };
     const value = encodeStored(pod(`p${i}`, {}, { namespace: "ns", labels }));
     return kv.put({ key: Buffer.from(`/registry/pods/ns/p${i}`), value });
   };
@@ -165,6 +166,7 @@ test("lists and watches go by the narrowest requirement, whatever its place in t
   };
   t.deepEqual(await readAndListed("component=server,instance=i7"), [3, 3]);
   t.deepEqual(await readAndListed("component=server,instance in (i7,i8,none)"), [6, 6]);
+  t.deepEqual(await readAndListed("component=server,owner"), [1, 1]);
 
   const watchBy = async (labels: string) => {
     const options = { namespace: "", allowBookmarks: false, labelSelector: parseLabelSelector(labels) };
@@ -175,11 +177,16 @@ test("lists and watches go by the narrowest requirement, whatever its place in t
     watch.onReady(woken);
     return woken.mock;
   };
-  const [one, set] = [await watchBy("component=server,instance=i7"), await watchBy("instance in (i7,i8)")];
-  await put(8);
-  await nextTurn();
-  await nextTurn();
-  t.deepEqual([one.callCount(), set.callCount()], [0, 1]);
+  const selectors = ["component=server,instance=i7", "instance in (i7,i8)", "instance in (i6,i7)", "owner"];
+  const watches = await Promise.all(selectors.map(watchBy));
+  const wokenBy = async (i: number) => {
+    await put(i);
+    await nextTurn();
+    await nextTurn();
+    return watches.map((woken) => woken.callCount());
+  };
+  t.deepEqual(await wokenBy(8), [0, 1, 0, 0]);
+  t.deepEqual(await wokenBy(7), [1, 1, 1, 1]);
 });
 
 test("a kubelet's watch is woken only by pods that are or were on its node", async (t) => {

@@ -147,7 +147,7 @@ test("a change wakes the watchers of a label in its namespace and in all namespa
   const woken: string[] = [];
   const wait = (namespace: string | undefined, value: string) => {
     const waiter = { wake: () => woken.push(`${namespace ?? "all"} ${value}`) };
-    const scope = { namespace, term: { id: "label app", value, read: () => read } };
+    const scope = { namespace, term: { id: "label app", values: [value], read: () => read } };
     list.add(waiter, scope);
     return () => list.remove(waiter, scope);
   };
@@ -163,4 +163,25 @@ test("a change wakes the watchers of a label in its namespace and in all namespa
   read = UNKNOWN;
   t.deepEqual(await wokenBy("two"), ["all db", "two db", "two web"]);
   t.deepEqual([leave(), leave()], [true, false]);
+});
+
+test("a watcher of several values is woken once, and then waits under none of them", async (t) => {
+  const list = new WakeList(new ManualClock());
+  const woken: number[] = [];
+  const waiter = { wake: ({ sequence }: EventPosition) => woken.push(sequence) };
+  const scope = { term: { id: "name", values: ["a", "b"], read: ({ name }: CachedObject) => name } };
+  const change = async (...names: string[]) => {
+    for (const [sequence, name] of names.entries()) {
+      const object = new CachedObject("ns", name, 2, Buffer.alloc(0));
+      list.wake({ key: object.key, object, previous: undefined }, at(sequence));
+    }
+    await nextTurn();
+    return woken.splice(0);
+  };
+  list.add(waiter, scope);
+  t.deepEqual(await change("c", "b", "a"), [1]);
+  t.false(list.remove(waiter, scope));
+  list.add(waiter, scope);
+  t.true(list.remove(waiter, scope));
+  t.deepEqual(await change("a", "b"), []);
 });

@@ -33,7 +33,10 @@ export class EventIndex {
     const index = this.#indexBy(term.id, ({ object, previous }) =>
       [object, previous].map((state) => (state ? term.read(state) : ABSENT)),
     );
-    return index.has(UNKNOWN) ? undefined : (index.get(term.value) ?? NONE);
+    if (index.has(UNKNOWN)) return undefined;
+    if (term.values.length === 1) return index.get(term.values[0]!) ?? NONE;
+    // An event that changes one of the values to another is under both.
+    return [...new Set(term.values.flatMap((value) => index.get(value) ?? NONE))].sort((a, b) => a - b);
   }
 
   #indexBy(id: string | symbol, valuesOf: (event: CacheEvent) => IndexValue[]): Positions {

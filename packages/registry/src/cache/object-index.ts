@@ -23,7 +23,7 @@ export const UNKNOWN = Symbol("unknown");
 /** What an object is indexed under. */
 export type IndexValue = string | typeof ABSENT | typeof UNKNOWN;
 
-/** One equality or `in` of a selector: no object with another value is selected. */
+/** One equality, `in` or test for a key of a selector: no object with another value is selected. */
 export interface IndexTerm {
   /** Names what `read` reads; terms with the same id share an index. */
   readonly id: string;

@@ -1,5 +1,5 @@
 /**
- * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object, one value of
+ * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object, values of
  * a field or label in one namespace or all), so an event only touches those that it may match. They are woken
  * in batches: once per event loop turn, or less often if there are many (see `wake-pace.ts`).
  */
@@ -35,11 +35,11 @@ export interface EventPosition {
   readonly revision: number;
 }
 
-/** A watcher's scope: one object, a namespace, or everything; within these, perhaps one value of a term. */
+/** A watcher's scope: one object, a namespace, or everything; within these, perhaps the values of a term. */
 export interface Scope {
   readonly namespace?: string;
   readonly key?: string;
-  readonly term?: Pick<IndexTerm, "id" | "read"> & { readonly value: string };
+  readonly term?: Pick<IndexTerm, "id" | "read" | "values">;
 }
 
 type Change = Pick<CacheEvent, "key" | "object" | "previous">;
@@ -57,6 +57,8 @@ export class WakeList {
   readonly #byNamespace = new Map<string, Set<Waiter>>();
   readonly #byKey = new Map<string, Set<Waiter>>();
   readonly #byTerm = new Map<string, TermWaiters>();
+  /** The values of the waiters that wait under several. */
+  readonly #valuesOf = new Map<Waiter, readonly string[]>();
   readonly #pace: WakePace;
   /** True from when a round is scheduled until it has ended. */
   #isUnderWay = false;
@@ -71,12 +73,13 @@ export class WakeList {
   add(waiter: Waiter, scope: Scope): void {
     if (scope.key !== undefined) setOf(this.#byKey, scope.key).add(waiter);
     else if (scope.term && this.#files(scope.term.id)) {
-      const { id, read, value } = scope.term;
+      const { id, read, values } = scope.term;
       if (!this.#byTerm.has(id)) this.#byTerm.set(id, { read, byNamespace: new Map() });
       const { byNamespace } = this.#byTerm.get(id)!;
       const { namespace = "" } = scope;
       if (!byNamespace.has(namespace)) byNamespace.set(namespace, new Map());
-      setOf(byNamespace.get(namespace)!, value).add(waiter);
+      for (const value of values) setOf(byNamespace.get(namespace)!, value).add(waiter);
+      if (values.length > 1) this.#valuesOf.set(waiter, values);
     } else if (scope.namespace) setOf(this.#byNamespace, scope.namespace).add(waiter);
     else this.#all.add(waiter);
   }
@@ -87,12 +90,21 @@ export class WakeList {
     const { namespace = "", term } = scope;
     const filed = term && this.#byTerm.get(term.id)?.byNamespace;
     const byValue = filed?.get(namespace);
-    if (byValue && drop(byValue, term!.value, waiter)) {
+    if (byValue && drop(byValue, term!.values[0]!, waiter)) {
+      this.#dropOtherValues(byValue, waiter);
       if (byValue.size === 0) filed!.delete(namespace);
       return true;
     }
     if (namespace) return drop(this.#byNamespace, namespace, waiter);
     return this.#all.delete(waiter);
+  }
+
+  /** Safety: a waiter that stayed under another value would be woken again, and skip to that later event. */
+  #dropOtherValues(byValue: Map<string, Set<Waiter>>, waiter: Waiter): void {
+    const values = this.#valuesOf.get(waiter);
+    if (values === undefined) return;
+    this.#valuesOf.delete(waiter);
+    for (const value of values) drop(byValue, value, waiter);
   }
 
   #files(id: string): boolean {
@@ -134,7 +146,10 @@ export class WakeList {
     const set = map.get(name);
     if (!set) return;
     map.delete(name);
-    for (const waiter of set) this.#schedule(waiter, position);
+    for (const waiter of set) {
+      if (this.#valuesOf.size > 0) this.#dropOtherValues(map, waiter);
+      this.#schedule(waiter, position);
+    }
   }
 
   #schedule(waiter: Waiter, position: EventPosition): void {
