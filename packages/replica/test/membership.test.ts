@@ -142,14 +142,26 @@ test("a change that has waited is validated against the one before it", async (t
   await Promise.all([add("a"), t.throwsAsync(add("b"), { code: "TOO_MANY_LEARNERS" })]);
 });
 
-test("a change is refused in time if the one before it can't be committed", async (t) => {
-  const cluster = await TestCluster.start(1, { electionMs: 60_000, requestTimeoutMs: 1000 });
+test("of equal changes at the same time only one succeeds", async (t) => {
+  const cluster = await TestCluster.start(1);
+  t.teardown(() => cluster.stop());
+  const membership = new ClusterMembership((await cluster.leader()).replica, { idOf: () => 2n });
+  const add = (isLearner: boolean) => membership.add({ peerUrls: ["https://m2:1"], isLearner });
+  await Promise.all([add(true), t.throwsAsync(add(false), { code: "MEMBER_EXISTS" })]);
+  await Promise.all([
+    membership.remove(2n),
+    t.throwsAsync(membership.remove(2n), { code: "MEMBER_NOT_FOUND" }),
+  ]);
+});
+
+test("a change is refused within its own timeout if the one before it can't be committed", async (t) => {
+  const cluster = await TestCluster.start(1, { electionMs: 60_000 });
   t.teardown(() => cluster.stop());
   const { replica } = await cluster.leader();
   await cluster.until(() => replica.status().members[0]!.name !== "", "its name");
   // The second voter never starts.
   await change(cluster, "add", 2n);
-  const remove = () => change(cluster, "remove", 2n);
+  const remove = () => new ClusterMembership(replica).remove(2n, { timeoutMs: 1000 });
   const first = t.throwsAsync(remove(), { code: "TIMEOUT" });
   await t.throwsAsync(remove(), { code: "CONF_CHANGE_PENDING" });
   await first;

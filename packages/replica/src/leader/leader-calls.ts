@@ -21,6 +21,8 @@ export type LeaderCall =
       readonly peerUrls: readonly string[];
       /** The caller's --max-learners; absent: no limit. */
       readonly learnersMax?: number | undefined;
+      /** What was left of the caller's timeout when it was sent; earlier releases send none. */
+      readonly timeoutMs?: number;
     }
   /** Atomically adds one member and removes another, through joint consensus. */
   | {
@@ -29,6 +31,7 @@ export type LeaderCall =
       readonly member: bigint;
       readonly peerUrls: readonly string[];
       readonly asLearner: boolean;
+      readonly timeoutMs?: number;
     }
   | { readonly op: "move-leader"; readonly member: bigint }
   /** The caller's disk is nearly full; the response is a `SpaceVerdict`. */
@@ -154,11 +157,11 @@ export class LeaderCalls {
     waiting.sentTo = to;
     waiting.sentAt = clock.now();
     if (to === self) this.#carryOutHere(sequence, waiting);
-    else this.#options.send(to, { kind: "ask", session, sequence, body: pack(waiting.call) });
+    else this.#options.send(to, { kind: "ask", session, sequence, body: pack(callOf(waiting)) });
   }
 
   #carryOutHere(sequence: number, waiting: Waiting): void {
-    this.#options.carryOut(waiting.call).then(
+    this.#options.carryOut(callOf(waiting)).then(
       (result) => {
         if (this.#waiting.delete(sequence)) waiting.resolve(result);
       },
@@ -168,4 +171,10 @@ export class LeaderCalls {
       },
     );
   }
+}
+
+/** The call as it is sent. */
+function callOf({ call, deadline, sentAt }: Waiting): LeaderCall {
+  const isChange = call.op === "change-members" || call.op === "replace-member";
+  return isChange ? { ...call, timeoutMs: deadline - sentAt } : call;
 }

@@ -34,6 +34,8 @@ export interface ClusterMembershipOptions {
 
 /** The interval of polling for an applied change. */
 const LOOK_MS = 5;
+/** Bound: the wait for the leader's response to a change that is already applied here; it may be lost. */
+const RESPONSE_MS = 500;
 
 /** The members, by the leader's calls and the applied state. */
 export class ClusterMembership implements Membership {
@@ -122,10 +124,17 @@ export class ClusterMembership implements Membership {
       return;
     }
     let refusal: unknown;
-    replica.callLeader(call, options).catch((error: unknown) => {
-      // A leader that removes itself can't respond any more.
-      if (!hasCode(error, "STOPPED") && !hasCode(error, "LEADER_CHANGED")) refusal = error;
-    });
+    let isPending = true;
+    const { leader } = replica;
+    void replica
+      .callLeader(call, options)
+      .catch((error: unknown) => {
+        // A leader that removes itself can't respond any more.
+        if (!hasCode(error, "STOPPED") && !hasCode(error, "LEADER_CHANGED")) refusal = error;
+      })
+      .then(() => {
+        isPending = false;
+      });
     const leaving = call.op === "replace-member" ? call.leaving : call.change === "remove" && call.member;
     const end = replica.deadline(options);
     while (!isSeen(this.#book)) {
@@ -135,6 +144,11 @@ export class ClusterMembership implements Membership {
       if (clock.now() > end) throw kvError("TIMEOUT");
       await sleepOn(clock, LOOK_MS);
     }
+    if (leaving === leader) return;
+    // What is applied may be another client's change: additions at one URL within a second get the same ID.
+    const responseEnd = Math.min(end, clock.now() + RESPONSE_MS);
+    while (isPending && clock.now() < responseEnd) await sleepOn(clock, LOOK_MS);
+    if (hasCode(refusal, "MEMBER_EXISTS", "MEMBER_NOT_FOUND", "NOT_A_LEARNER")) throw refusal;
   }
 
   #freshId(peerUrls: readonly string[]): MemberId {

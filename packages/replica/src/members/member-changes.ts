@@ -30,7 +30,7 @@ export interface MemberChangesOptions {
   readonly membership: () => MemberBook;
   readonly raft: Raft;
   readonly clock: Clock;
-  /** How long a change waits for the one before it. */
+  /** How long a change waits for the one before it, at most. */
   readonly waitMs: number;
   /** Whether changes that would endanger the quorum are rejected. */
   readonly strict: boolean;
@@ -69,7 +69,8 @@ export class MemberChanges {
     const { raft, clock, waitMs } = this.#options;
     // A follower may acknowledge a change before the leader has applied it or left its joint configuration.
     // The client's next change waits for that, and is validated afterwards.
-    const end = clock.now() + waitMs;
+    // Safety: it waits for half of the client's time at most, so it is not proposed after that has run out.
+    const end = clock.now() + Math.min(waitMs, (call.timeoutMs ?? Infinity) / 2);
     while (raft.defersConfChanges && clock.now() < end) await sleepOn(clock, LOOK_MS);
     // Safety: callers learn a turn later that this member was deposed. Raft would forward the change to the
     // new leader, validated against a stale membership.
