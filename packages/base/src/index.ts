@@ -21,6 +21,7 @@ export { chunkOf, lowerBound } from "./key-search.ts";
 export { readKeyValueFields, writeKeyValueFields } from "./key-value-wire.ts";
 export { type Log, silent } from "./log.ts";
 export { lookupTable } from "./lookup-table.ts";
+export { onFailedHandshake, type RemoteEnd } from "./on-failed-handshake.ts";
 export { onHandshake } from "./on-handshake.ts";
 export { parseBool } from "./parse-bool.ts";
 export { parseJsonInt64 } from "./parse-json-int64.ts";

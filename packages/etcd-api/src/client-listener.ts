@@ -14,7 +14,13 @@ import {
   type TLSSocket,
   type TlsOptions,
 } from "node:tls";
-import { CodedError, guardSentChains, trustIntermediates } from "@quorate/base";
+import {
+  CodedError,
+  guardSentChains,
+  onFailedHandshake,
+  type RemoteEnd,
+  trustIntermediates,
+} from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import { boundTlsWrites } from "@quorate/http2";
 import type { GrpcServer } from "./grpc/grpc-server.ts";
@@ -227,8 +233,12 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
       protocols.includes("h2") ? "h2" : protocols.includes("http/1.1") ? "http/1.1" : undefined,
   };
   let inUse = tls;
+  const rejected = ({ remoteAddress, remotePort }: RemoteEnd, error: Error): void =>
+    targets.rejected?.(remoteAddress ? `${remoteAddress}:${remotePort}` : "", error);
   const server = createTlsServer(options, (socket) => {
-    if (!isAllowed(inUse, socket)) {
+    const refusal = refusalOf(inUse, socket);
+    if (refusal !== undefined) {
+      rejected(socket, new Error(refusal));
       socket.destroy();
       return;
     }
@@ -240,11 +250,7 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
   });
   trustIntermediates(server);
   guardSentChains(server);
-  server.on("tlsClientError", (error, socket) => {
-    // A socket that the client has closed no longer has its address.
-    targets.rejected?.(socket.remoteAddress ? `${socket.remoteAddress}:${socket.remotePort}` : "", error);
-    socket.destroy();
-  });
+  onFailedHandshake(server, rejected);
   const { renewTls } = targets;
   if (!renewTls) return { server, accept: (socket) => server.emit("connection", socket) };
   const accept = (socket: Socket): void => {
@@ -260,10 +266,12 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
   return { server: createTcpServer({ noDelay: true }, accept), accept };
 }
 
-function isAllowed({ allowedHostnames, revokedSerials }: ClientTls, socket: TLSSocket): boolean {
-  if (!allowedHostnames?.length && !revokedSerials?.length) return true;
+/** Why a verified client may not connect; undefined if it may. */
+function refusalOf({ allowedHostnames, revokedSerials }: ClientTls, socket: TLSSocket): string | undefined {
+  if (!allowedHostnames?.length && !revokedSerials?.length) return undefined;
   const certificate = socket.getPeerCertificate();
-  if (revokedSerials?.includes(certificate.serialNumber)) return false;
-  if (!allowedHostnames?.length) return true;
-  return allowedHostnames.some((host) => checkServerIdentity(host, certificate) === undefined);
+  if (revokedSerials?.includes(certificate.serialNumber)) return "the client certificate is revoked";
+  if (!allowedHostnames?.length) return undefined;
+  const isAllowed = allowedHostnames.some((host) => checkServerIdentity(host, certificate) === undefined);
+  return isAllowed ? undefined : "the client certificate names no allowed host";
 }

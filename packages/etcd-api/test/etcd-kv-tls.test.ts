@@ -8,10 +8,15 @@ const read = (name: string): Buffer => readFileSync(new URL(`fixtures/${name}`, 
 const ca = read("ca.pem");
 const client: EtcdTls = { ca, cert: read("client.pem"), key: read("client.key") };
 
-async function serve(t: ExecutionContext, name: string, more: Partial<ClientTls> = {}) {
+async function serve(
+  t: ExecutionContext,
+  name: string,
+  more: Partial<ClientTls> = {},
+  rejected?: (remote: string, error: Error) => void,
+) {
   const backend = await localBackend();
   const tls = { cert: read(`${name}.pem`), key: read(`${name}.key`), ...more };
-  const api = await startEtcdApi({ backend, listenUrls: ["https://127.0.0.1:0"], tls });
+  const api = await startEtcdApi({ backend, listenUrls: ["https://127.0.0.1:0"], tls, rejected });
   t.teardown(async () => {
     await api.close(0);
     await backend.kv.close();
@@ -51,6 +56,25 @@ test("a server that asks for certificates gets ours, and rejects who shows none"
   t.is((await open(t, url, client).put(writes)).header.revision, 2);
   await t.throwsAsync(open(t, url, { ca }).put(writes, REFUSED), { code: "UNAVAILABLE" });
 });
+
+for (const [why, more, reason] of [
+  ["is of another CA", { clientCa: read("stranger-ca.pem") }, /failed to verify certificate: [A-Z_]+$/],
+  ["names another host", { clientCa: ca, allowedHostnames: ["other"] }, /names no allowed host/],
+] as const) {
+  test(`a server reports a client whose certificate ${why}`, async (t) => {
+    let report!: (line: string) => void;
+    const reported = new Promise<string>((resolve) => {
+      report = resolve;
+    });
+    const tls = { ...more, requireClientCertificate: true };
+    const url = await serve(t, "server", tls, (remote, error) => report(`${remote} ${error.message}`));
+    void open(t, url, client)
+      .put(writes)
+      .catch(() => undefined);
+    t.regex(await reported, /^127\.0\.0\.1:\d+ /);
+    t.regex(await reported, reason);
+  });
+}
 
 test("renewed certificates are used at the next attempt", async (t) => {
   const url = await serve(t, "server", { clientCa: ca, requireClientCertificate: true });

@@ -226,6 +226,9 @@ test("a certificate that the CA did not sign gets nowhere", async (t) => {
   await stranger.until(() => stranger.events.some((line) => line.startsWith("note member")));
   stranger.transport.send(B, [{ kind: "raft", message: app }]);
   t.is(stranger.events.at(-1), `unreachable ${B}`);
+  await b.until(() =>
+    b.events.some((line) => /from 127\.0\.0\.1 .* failed to verify certificate/.test(line)),
+  );
   t.deepEqual(b.received, []);
 });
 

@@ -11,7 +11,7 @@ import {
   DEFAULT_CIPHERS,
   type PeerCertificate,
 } from "node:tls";
-import { CodedError, trustIntermediates } from "@quorate/base";
+import { CodedError, onFailedHandshake, trustIntermediates } from "@quorate/base";
 import { peerConnections } from "@quorate/base/connection-budget";
 import { type HostNetwork, NODE_NETWORK } from "./host-network.ts";
 
@@ -211,9 +211,9 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
   );
   trustIntermediates(secured);
   // A reset during the handshake is a port probe: not worth logging.
-  secured.on("tlsClientError", (error: NodeJS.ErrnoException, socket: Socket) => {
+  onFailedHandshake(secured, ({ remoteAddress }, error) => {
     if (error.code === "ECONNRESET") return;
-    note(`a peer connection from ${socket.remoteAddress} failed its TLS handshake: ${error.message}`);
+    note(`a peer connection from ${remoteAddress} failed its TLS handshake: ${error.message}`);
   });
   if (!renewTls) return secured;
   return createPlainServer((socket) => {
