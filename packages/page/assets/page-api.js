@@ -64,7 +64,8 @@ export async function ask(path, { accept = "application/json", method = "GET", b
  * @returns {Promise<any>}
  */
 export async function json(path, options) {
-  return parseJson(await (await ask(path, options)).text());
+  // A browser gets indented JSON otherwise, which is twice as long.
+  return parseJson(await (await ask(withQuery(path, "pretty=false"), options)).text());
 }
 
 /**
@@ -77,10 +78,15 @@ export async function json(path, options) {
 export async function* listPages(path, options) {
   // Any revision will do, as with resourceVersion=0, but there the limit is ignored.
   for (let from = "resourceVersion=1&resourceVersionMatch=NotOlderThan"; from !== ""; ) {
-    const page = await json(`${path}${path.includes("?") ? "&" : "?"}limit=${PAGE_OBJECTS}&${from}`, options);
+    const page = await json(withQuery(path, `limit=${PAGE_OBJECTS}&${from}`), options);
     yield page;
     from = page.metadata.continue ? `continue=${encodeURIComponent(page.metadata.continue)}` : "";
   }
+}
+
+/** @param {string} path @param {string} query */
+function withQuery(path, query) {
+  return `${path}${path.includes("?") ? "&" : "?"}${query}`;
 }
 
 /** Integers that a number would round are kept as strings. @param {string} text */

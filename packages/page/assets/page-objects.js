@@ -92,7 +92,8 @@ function tableOf(resource, pane, signal) {
   const showsNamespace = resource.isNamespaced && namespace === "";
   const where = resource.isNamespaced && namespace ? ` in the namespace ${namespace}` : "";
   /** @type {Map<string, Row>} */
-  const rows = new Map();
+  let rows = new Map();
+  let isLoaded = false;
   const count = h("span", { class: "faint" });
   const list = new RowList(({ key }) => {
     location.hash = hrefOf({ view: "Objects", resource: resource.id, object: key, filter: filter.value });
@@ -104,8 +105,10 @@ function tableOf(resource, pane, signal) {
     const shown = [...rows.values()].filter(
       ({ cells }) => wanted === "" || cells.some((cell) => cell.toLowerCase().includes(wanted)),
     );
-    count.textContent = wanted === "" ? `${rows.size}` : `${shown.length} of ${rows.size}`;
-    list.note(shown.length > 0 ? "" : `No ${wanted && "matching "}${resource.plural}${where}.`);
+    const total = isLoaded ? `${rows.size}` : `${rows.size}, loading ...`;
+    count.textContent = wanted === "" ? total : `${shown.length} of ${total}`;
+    if (isLoaded) list.note(shown.length > 0 ? "" : `No ${wanted && "matching "}${resource.plural}${where}.`);
+    else if (shown.length > 0) list.note("");
     return shown.sort((a, b) => (a.key < b.key ? -1 : 1));
   };
   /** The columns that kubectl shows without `-o wide`. @type {{ name: string, at: number }[]} */
@@ -122,22 +125,24 @@ function tableOf(resource, pane, signal) {
   };
   const path = collectionPath(resource, namespace);
   const readAll = async () => {
-    const listed = [];
+    /** @type {Map<string, Row>} */
+    const listed = new Map();
     let revision = "";
     for await (const page of listPages(path, { accept: TABLE, signal })) {
-      for (const row of take(page)) listed.push(row);
+      for (const row of take(page)) listed.set(row.key, row);
       revision = page.metadata.resourceVersion;
+      // The first list is shown as it arrives; a later one replaces the rows once it is whole.
+      isLoaded ||= !page.metadata.continue;
+      if (!isLoaded || !page.metadata.continue) rows = listed;
+      draw();
     }
-    return { listed, revision };
+    return revision;
   };
   const follow = async () => {
-    const { listed, revision } = await readAll().catch((error) => {
+    const revision = await readAll().catch((error) => {
       list.fail(error, resource.isNamespaced);
       throw error;
     });
-    rows.clear();
-    for (const row of listed) rows.set(row.key, row);
-    draw();
     const from = `${path}?watch=1&resourceVersion=${revision}`;
     await watch(from, { accept: TABLE, signal }, ({ type, object }) => {
       if (type === "ERROR") return;

@@ -86,7 +86,7 @@ test("a route survives its URL, whatever the names hold", async (t) => {
   t.like(currentRoute("#Objects/%"), { view: "Objects", resource: "%", namespace: "" });
 });
 
-test("a list is read in pages, the first of any revision", async (t) => {
+test("a list is read in pages, the first of any revision, and not indented", async (t) => {
   const { listPages } = await load("api");
   const { fetch } = globalThis;
   const asked: string[] = [];
@@ -100,7 +100,7 @@ test("a list is read in pages, the first of any revision", async (t) => {
   for await (const _page of listPages("/events?a=b", {})) pages++;
   t.is(pages, 2);
   t.deepEqual(asked, [
-    "/events?a=b&limit=5000&resourceVersion=1&resourceVersionMatch=NotOlderThan",
-    "/events?a=b&limit=5000&continue=a%3D",
+    "/events?a=b&limit=5000&resourceVersion=1&resourceVersionMatch=NotOlderThan&pretty=false",
+    "/events?a=b&limit=5000&continue=a%3D&pretty=false",
   ]);
 });
