@@ -3,7 +3,6 @@ import { SystemClock, seededRandom } from "@quorate/base";
 import { yamlText } from "@quorate/codec/yaml";
 import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
-import { goJson } from "@quorate/object";
 import { openObjectStores } from "@quorate/registry";
 import { unwrapProtobuf } from "@quorate/schema";
 import test from "ava";
@@ -97,10 +96,8 @@ test("a cache of deltas serves the same bytes as one of whole objects", async (t
       large.admin.get(`${PODS}?pretty=${pretty}${query}`, { accept: `application/${type}${form}` });
     const { json } = await get("json", false);
     const [indented, yaml] = [await get("json", true), await get("yaml", false)];
-    t.true(
-      String(indented.bytes) === goJson(json, 2) && String(yaml.bytes) === yamlText(json),
-      form! + query,
-    );
+    const expected = JSON.stringify(json, null, 2).replaceAll("<none>", "\\u003cnone\\u003e");
+    t.true(String(indented.bytes) === expected && String(yaml.bytes) === yamlText(json), form! + query);
     if (query === "") t.is(indented.headers["content-length"], undefined);
   }
 

@@ -209,6 +209,8 @@ test("pretty JSON is indented, for whoever asks for it and for curl", async (t) 
   t.true(asked.text.startsWith('{\n  "kind": "ConfigMap"'));
   const curl = await admin.get(`${CONFIG_MAPS}/pretty`, { "user-agent": "curl/8.0" });
   t.is(curl.text, asked.text);
+  const binary = await admin.get(CONFIG_MAPS, { accept: "application/vnd.kubernetes.protobuf;pretty=1" });
+  t.true(binary.text.startsWith("k8s\0"));
 });
 
 test("a long list comes in pieces, compressed where wanted, page by page where limited", async (t) => {

@@ -1,5 +1,4 @@
 import test from "ava";
-import { prettyJson } from "../src/indentation.ts";
 import { yamlDocuments } from "../src/yaml/yaml-documents.ts";
 import { yamlText } from "../src/yaml/yaml-text.ts";
 
@@ -18,11 +17,5 @@ test("a deeply nested value is written in about its own size, and reads back the
     const yaml = yamlText(value);
     t.true(yaml.length < 2 * compact.length);
     t.is(JSON.stringify(yamlDocuments(yaml)[0]!.value), compact);
-    t.is(prettyJson(value), compact);
   }
-});
-
-test("a value as deep and large as the largest CRDs is indented", (t) => {
-  const value = nested(30, new Array(50_000).fill(1));
-  t.is(prettyJson(value), JSON.stringify(value, null, 2));
 });

@@ -39,11 +39,8 @@ function escapeRune(code: number): string {
 
 const HTML = /[<>&\u2028\u2029]/g;
 
-/**
- * JSON as encoding/json writes it: the HTML characters are escaped. Keys keep their order. `indent`
- * spaces a level, on one line where absent.
- */
-export function goJson(value: unknown, indent?: number): string {
-  const text = objectJson(value, indent);
+/** JSON as encoding/json writes it: the HTML characters are escaped. Keys keep their order. */
+export function goJson(value: unknown): string {
+  const text = objectJson(value);
   return text.replace(HTML, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

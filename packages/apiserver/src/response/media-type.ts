@@ -3,6 +3,7 @@
  * Table, PartialObjectMetadata) the client prefers among those that the endpoint has. A clause for a form
  * that the endpoint lacks is skipped; if none is left the result is a 406.
  */
+import { parseBool } from "@quorate/base";
 import { noRepresentation, notAcceptable } from "@quorate/object";
 import { type AcceptClause, parseAccept } from "../request/accept.ts";
 
@@ -101,7 +102,7 @@ function accepts(clause: AcceptClause, offer: Offer): MediaType | undefined {
   const stream = clause.params.get("stream");
   // Compat: clients that can read a stream of events send that parameter on every request.
   if (stream !== undefined && (stream !== "watch" || encoding === "yaml")) return undefined;
-  const pretty = clause.params.get("pretty") === "1";
+  const pretty = encoding === "json" && clause.params.get("pretty") === "1";
   const as = clause.params.get("as") ?? "";
   if (as === "") return pretty ? { ...plain[encoding], pretty } : plain[encoding];
   const form = offer.forms.find((candidate) => candidate === as);
@@ -131,7 +132,7 @@ function encodingOf(clause: AcceptClause, encodings: readonly Encoding[]): Encod
 
 /** Whether the client wants indented JSON: by `pretty`, or because it is curl or a browser. */
 export function wantsPretty(query: string, userAgent: string | undefined): boolean {
-  if (query === "1" || query.toLowerCase() === "true") return true;
-  if (query !== "" || userAgent === undefined) return false;
+  if (query !== "") return parseBool(query) ?? false;
+  if (userAgent === undefined) return false;
   return userAgent.startsWith("curl") || userAgent.startsWith("Wget") || userAgent.startsWith("Mozilla/5.0");
 }

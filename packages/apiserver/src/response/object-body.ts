@@ -1,25 +1,21 @@
 /**
  * The body of one object from its JSON: as it is with a newline, indented, or as YAML with sorted keys.
  */
-import { prettyJson } from "@quorate/codec/indentation";
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
-import { type JsonValue, parseJson } from "@quorate/object";
+import { parseJson } from "@quorate/object";
+import { indentJson } from "./indent-json.ts";
 import type { MediaType } from "./media-type.ts";
 
 const NEWLINE = 0x0a;
 
 /** `json` is compact JSON without a newline at its end; it is not changed. Not for protobuf. */
 export function objectBody(json: Buffer, media: MediaType): Buffer {
-  if (media.encoding === "yaml") return Buffer.from(yamlText(parsed(json)));
-  if (media.pretty) return Buffer.from(prettyJson(parsed(json)));
+  if (media.encoding === "yaml") return Buffer.from(yamlText(parseJson(json.toString("utf8"))));
+  if (media.pretty) return indentJson(json);
   const body = Buffer.allocUnsafe(json.length + 1);
   body.set(json);
   body[json.length] = NEWLINE;
   return body;
-}
-
-function parsed(json: Buffer): JsonValue {
-  return parseJson(json.toString("utf8")) as JsonValue;
 }
 
 /** Whether `objectBody` would hold up other requests, so that `largeYamlBody` is to be used. */

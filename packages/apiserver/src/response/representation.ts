@@ -32,6 +32,7 @@ import { STAGE } from "../timing/stage-times.ts";
 import { auditList } from "./audit-list.ts";
 import { deflateStrategy } from "./deflate-strategy.ts";
 import { DeflatedItems, type EncodedItems, type Piece } from "./deflated-items.ts";
+import { indentListChunks } from "./indent-json.ts";
 import {
   convertedListChunks,
   jsonInRuns,
@@ -47,7 +48,7 @@ import { type ListBody, RepeatedLists } from "./repeated-lists.ts";
 import { PARTIAL, partialJson, ResourceCodec } from "./resource-codec.ts";
 import { type Chunk, type ChunkedBody, sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
-import { prettyListChunks, textListOf, yamlListChunks } from "./text-list-chunks.ts";
+import { yamlListChunks, yamlListOf } from "./yaml-list-chunks.ts";
 
 /** Bound: bytes of objects that are converted to JSON in one turn. */
 const CONVERTED_BYTES_MAX = 1 << 20;
@@ -211,10 +212,9 @@ export class Representation {
     }
     const pause = isDecoded(media) && beforeDecoding(result.items);
     if (pause) await pause;
-    if (media.encoding === "yaml" || media.pretty) {
-      const list = textListOf(codec, result, media, () => this.tableOptions(exchange, media));
-      const chunksOf = media.encoding === "yaml" ? yamlListChunks : prettyListChunks;
-      if (list) return this.#sendChunks(exchange, media, joined(chunksOf(list)));
+    if (media.encoding === "yaml") {
+      const list = yamlListOf(codec, result, media, () => this.tableOptions(exchange, media));
+      if (list) return this.#sendChunks(exchange, media, joined(yamlListChunks(list)));
       const chunks = await Promise.all(this.#listChunks(exchange, result, codec, media).chunks);
       const json = Buffer.concat(chunks).subarray(0, -1);
       return this.#sendWhole(
@@ -222,6 +222,10 @@ export class Representation {
         media,
         isLargeYaml(json, media) ? await largeYamlBody(json) : objectBody(json, media),
       );
+    }
+    if (media.pretty) {
+      const { chunks } = this.#listChunks(exchange, result, codec, media);
+      return this.#sendChunks(exchange, media, joined(indentListChunks(chunks)));
     }
     if (media.encoding === "protobuf" || (media.form === "" && !needsConverting(codec, result)))
       return this.#sendItems(exchange, result, codec, media);
@@ -317,8 +321,8 @@ export class Representation {
 }
 
 /** Whether each response of this form is made anew from its objects. */
-function isDecoded({ form, encoding, pretty }: MediaType): boolean {
-  return form === "Table" || encoding === "yaml" || pretty;
+function isDecoded({ form, encoding }: MediaType): boolean {
+  return form === "Table" || encoding === "yaml";
 }
 
 /** Whether so much of a list has to be converted to JSON that other requests must run in between. */

@@ -1,11 +1,6 @@
-/**
- * Human-readable lists: indented JSON and YAML. They are written item by item, as no list may hold up the
- * event loop.
- */
-
-import { prettyJson } from "@quorate/codec/indentation";
+/** Lists in YAML. They are written item by item, as no list may hold up the event loop. */
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
-import { goJson, type JsonObject, objectJson, parseJson } from "@quorate/object";
+import { type JsonObject, objectJson, parseJson } from "@quorate/object";
 import { DecodingPace, type ListResult, type StoredObject } from "@quorate/registry";
 import { listMetadata } from "./list-chunks.ts";
 import type { MediaType } from "./media-type.ts";
@@ -15,10 +10,9 @@ import { type TableOptions, tableRow } from "./table-chunks.ts";
 
 /** Bound: characters of one piece, a single larger item aside. */
 const CHUNK_CHARACTERS = 32 * 1024;
-const EMPTY_TAIL = "[]\n}";
 
 /** A list, a PartialObjectMetadataList or a Table, whose entries are made one by one. */
-export interface TextList {
+export interface YamlList {
   /** All that precedes the entries in JSON. */
   readonly fields: object;
   readonly entriesName: "items" | "rows";
@@ -27,12 +21,12 @@ export interface TextList {
 }
 
 /** Undefined for what must be made as a whole: a Table that is sorted, or an empty one of the other forms. */
-export function textListOf(
+export function yamlListOf(
   codec: ResourceCodec,
   result: ListResult,
   { form, metaVersion }: MediaType,
   tableOptions: () => TableOptions,
-): TextList | undefined {
+): YamlList | undefined {
   const objects = result.items;
   const metadata = listMetadata(form === "Table" ? { ...result, shardSelector: undefined } : result);
   if (form === "") {
@@ -59,19 +53,8 @@ export function textListOf(
   return { fields: { ...fields, columnDefinitions: columns }, entriesName: "rows", objects, entryOf };
 }
 
-/** Indented JSON, without a newline at its end as kube-apiserver's. */
-export function* prettyListChunks(list: TextList): Generator<Chunk> {
-  const whole = goJson({ ...list.fields, [list.entriesName]: [] }, 2);
-  if (list.objects.length === 0) {
-    yield Buffer.from(whole);
-    return;
-  }
-  const entries = joinTexts(list, (entry) => `\n    ${indented(prettyJson(entry), "    ")}`, ",");
-  yield* pieces(`${whole.slice(0, -EMPTY_TAIL.length)}[`, entries, "\n  ]\n}");
-}
-
 /** YAML with sorted keys. */
-export function* yamlListChunks(list: TextList): Generator<Chunk> {
+export function* yamlListChunks(list: YamlList): Generator<Chunk> {
   const { fields, entriesName } = list;
   const fieldsText = (isBefore: boolean) => {
     const part = Object.entries(fields).filter(([name]) => name < entriesName === isBefore);
@@ -82,22 +65,17 @@ export function* yamlListChunks(list: TextList): Generator<Chunk> {
     yield Buffer.from(`${head}${entriesName}: []\n${tail}`);
     return;
   }
-  const listed = (text: string) => `- ${indented(text, "  ")}`;
-  const write: WriteEntry = (entry, stored) =>
-    stored.peekJson().length < LARGE_YAML_BYTES
-      ? listed(yamlText(entry))
-      : jsonToYaml(objectJson(entry)).then(listed);
-  yield* pieces(`${head}${entriesName}:\n`, joinTexts(list, write, ""), tail);
+  yield* pieces(`${head}${entriesName}:\n`, entryTexts(list), tail);
 }
 
 type Text = string | Promise<string>;
-type WriteEntry = (entry: object, stored: StoredObject) => Text;
 
-function* joinTexts({ objects, entryOf }: TextList, write: WriteEntry, separator: string): Generator<Text> {
+function* entryTexts({ objects, entryOf }: YamlList): Generator<Text> {
   const pace = new DecodingPace();
-  for (const [i, stored] of objects.entries()) {
-    if (i > 0) yield separator;
-    yield write(entryOf(stored), stored);
+  for (const stored of objects) {
+    const entry = entryOf(stored);
+    const isSmall = stored.peekJson().length < LARGE_YAML_BYTES;
+    yield isSmall ? asEntry(yamlText(entry)) : jsonToYaml(objectJson(entry)).then(asEntry);
     const pause = pace.after(stored);
     if (pause) yield pause.then(() => "");
   }
@@ -123,7 +101,7 @@ function* pieces(head: string, texts: Iterable<Text>, tail: string): Generator<C
   yield Buffer.from(piece + tail);
 }
 
-/** Every line but the first; empty ones stay empty. */
-function indented(text: string, by: string): string {
-  return text.replace(/\n(?=.)/g, `\n${by}`);
+/** An entry of a sequence; empty lines stay empty. */
+function asEntry(text: string): string {
+  return `- ${text.replace(/\n(?=.)/g, "\n  ")}`;
 }
