@@ -1,7 +1,9 @@
 /**
  * Tracks writes and watches by client, for the live page. Writes are counted only while the counts are being
- * polled; otherwise a request pays two comparisons.
+ * polled; otherwise a request pays two comparisons. Watches are counted as they begin and end, since a poll
+ * can't visit the 90,000 of a large cluster.
  */
+import { nodeOf } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
 import { isReading } from "../request/request-info.ts";
@@ -24,12 +26,19 @@ const COUNTS_MS = 10_000;
 /** Bound: rows; the overflow is counted in one extra row. */
 const ROWS_MAX = 1_000;
 const OTHERS = { user: "(others)", program: "", resource: "" };
+/** From so many rows on, further nodes count as one user, which leaves room for all other clients. */
+const NODE_ROWS_MAX = 500;
+const OTHER_NODES = "(other nodes)";
+
+type Client = Pick<ClientActivity, "user" | "program" | "resource">;
+type Rows = Map<string, ClientActivity>;
 
 /** Runs after authorization, so it sees only allowed requests. */
 export class ActivityFilter implements Filter {
   readonly #clock: Clock;
-  readonly #watches = new Set<Exchange>();
-  #writes: Map<string, ClientActivity> | undefined;
+  readonly #rowOfWatch = new Map<Exchange, ClientActivity>();
+  readonly #watches: Rows = new Map();
+  #writes: Rows | undefined;
   #lookedMs = 0;
 
   constructor(clock: Clock) {
@@ -37,12 +46,15 @@ export class ActivityFilter implements Filter {
   }
 
   apply(exchange: Exchange): void {
-    if (exchange.info.verb === "watch") this.#watches.add(exchange);
+    if (exchange.info.verb !== "watch") return;
+    const row = rowOf(this.#watches, exchange);
+    row.watches++;
+    this.#rowOfWatch.set(exchange, row);
   }
 
   finish(exchange: Exchange): void {
     const { info, statusCode } = exchange;
-    if (info.verb === "watch") this.#watches.delete(exchange);
+    if (info.verb === "watch") this.#endWatch(exchange);
     if (this.#writes === undefined || !info.isResource || isReading(info)) return;
     if (this.#clock.now() - this.#lookedMs > COUNTS_MS) this.#writes = undefined;
     else if (statusCode >= 200 && statusCode < 300) rowOf(this.#writes, exchange).writes++;
@@ -53,17 +65,33 @@ export class ActivityFilter implements Filter {
     this.#lookedMs = this.#clock.now();
     this.#writes ??= new Map();
     const rows = structuredClone(this.#writes);
-    for (const watch of this.#watches) rowOf(rows, watch).watches++;
+    for (const [key, row] of this.#watches) rows.set(key, { ...row, writes: rows.get(key)?.writes ?? 0 });
     return [...rows.values()];
+  }
+
+  #endWatch(exchange: Exchange): void {
+    const row = this.#rowOfWatch.get(exchange)!;
+    this.#rowOfWatch.delete(exchange);
+    if (--row.watches === 0) this.#watches.delete(keyOf(row));
   }
 }
 
-function rowOf(rows: Map<string, ClientActivity>, { user, headers, info }: Exchange): ClientActivity {
+function keyOf({ user, program, resource }: Client): string {
+  return `${user}\n${program}\n${resource}`;
+}
+
+function rowOf(rows: Rows, { user, headers, info }: Exchange): ClientActivity {
   const resource = info.subresource ? `${info.resource}/${info.subresource}` : info.resource;
-  const who = { user: user?.name ?? "", program: userAgentName(headers["user-agent"]), resource };
-  const own = `${who.user}\n${who.program}\n${resource}`;
-  const key = rows.has(own) || rows.size < ROWS_MAX ? own : "";
-  const row = rows.get(key) ?? { ...(key === "" ? OTHERS : who), writes: 0, watches: 0 };
-  rows.set(key, row);
-  return row;
+  const own = { user: user?.name ?? "", program: userAgentName(headers["user-agent"]), resource };
+  const known = rows.get(keyOf(own));
+  if (known) return known;
+  const isGrouped = rows.size >= NODE_ROWS_MAX && user !== undefined && nodeOf(user) !== undefined;
+  const client = isGrouped ? { ...own, user: OTHER_NODES } : own;
+  return addRow(rows, rows.size < ROWS_MAX || rows.has(keyOf(client)) ? client : OTHERS);
+}
+
+function addRow(rows: Rows, client: Client): ClientActivity {
+  const key = keyOf(client);
+  if (!rows.has(key)) rows.set(key, { ...client, writes: 0, watches: 0 });
+  return rows.get(key)!;
 }
