@@ -129,6 +129,25 @@ test("while connections queue, a few lists of a turn don't wait, and the others 
   t.deepEqual([await turn(1), await turn(0), await turn(0), await turn(1)], [[], [2_000], [2_000], [0]]);
 });
 
+test("a backlog is reported when connections keep arriving in every turn, and not for a short burst", async (t) => {
+  const clock = new ManualClock();
+  const burst = new ReconnectBurst(() => {}, clock, { isHeldBack: false });
+  const reportedAt: number[] = [];
+  burst.onBacklog = () => reportedAt.push(clock.now());
+  const turns = async (accepted: readonly number[], turnMs: number) => {
+    for (const count of accepted) {
+      for (let i = 0; i < count; i++) burst.accepted();
+      await new Promise(setImmediate);
+      clock.advance(turnMs);
+    }
+  };
+  await turns([...Array(19).fill(1), 0], 5);
+  await turns([1, 1, 1, 0, 1, 1, 1, 0, 20, 0], 100);
+  t.deepEqual(reportedAt, []);
+  await turns([...Array(8).fill(1), 0], 50);
+  t.deepEqual(reportedAt, [1_100 + 7 * 50]);
+});
+
 test("the time that a request was put off counts as its time in the queue", (t) => {
   const clock = new ManualClock();
   const { timing } = new Exchange({} as RequestStream, clock, 1_500);
@@ -191,6 +210,27 @@ test.serial("a member with peers starts its extra acceptors before it has a clie
   process.execPath = `${execPath}-missing`;
   await listener.listen("127.0.0.1", 0);
   process.execPath = execPath;
+  t.regex(await warned.promise, /could not duplicate the listening socket/);
+});
+
+test.serial("a busy server starts its extra acceptors when a few connections queue", async (t) => {
+  const { execPath } = process;
+  const { cert, key } = await issueCa("serving");
+  const warned = Promise.withResolvers<string>();
+  const options = { warn: warned.resolve };
+  const listener = new SecureListener({ cert, key, clientCa: cert }, DEFAULT_LIMITS, () => {}, options);
+  const port = await listener.listen("127.0.0.1", 0);
+  const clients = Array.from({ length: 16 }, () => connect(port, "127.0.0.1").on("error", () => {}));
+  let nowMs = performance.now();
+  // Long turns; the warning shows the attempt.
+  performance.now = () => (nowMs += 50);
+  process.execPath = `${execPath}-missing`;
+  t.teardown(() => {
+    Reflect.deleteProperty(performance, "now");
+    process.execPath = execPath;
+    for (const client of clients) client.destroy();
+    return listener.stopAccepting();
+  });
   t.regex(await warned.promise, /could not duplicate the listening socket/);
 });
 

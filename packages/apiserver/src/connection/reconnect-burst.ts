@@ -10,6 +10,8 @@ import { type BulkLane, bulkLane } from "../response/bulk-lane.ts";
 
 /** So many new connections, without a turn that has none, mean that more are queued. */
 const BURST_CONNECTIONS = 8;
+/** A burst that lasts this long is a backlog: connections arrive faster than they are accepted. */
+const BACKLOG_MS = 200;
 /** So many lists and watches of a turn start at once while none waits: kubectl beside one-shot clients. */
 const AT_ONCE_MAX = 4;
 /** After this long, requests that were put off start although connections still queue. */
@@ -32,6 +34,8 @@ export type RequestHandler = (request: RequestStream, waitedMs?: number) => void
 
 /** Stands between a listener and its request handler. */
 export class ReconnectBurst {
+  /** Called in each turn in which connections have queued for a while. */
+  onBacklog: (() => void) | undefined;
   readonly #serve: RequestHandler;
   readonly #clock: Pick<Clock, "now">;
   readonly #lane: Pick<BulkLane, "isHeldBack">;
@@ -40,6 +44,7 @@ export class ReconnectBurst {
   #started = 0;
   #atOnce = 0;
   #inARow = 0;
+  #burstSinceMs = 0;
   #accepted = 0;
   #secured = 0;
   /** 0 unless a burst is under way or has just ended. */
@@ -90,11 +95,13 @@ export class ReconnectBurst {
     this.#accepted = 0;
     this.#secured = 0;
     this.#atOnce = 0;
+    if (this.#inARow === 0) this.#burstSinceMs = this.#clock.now();
     // Several connections in one turn tell as much as several turns with one each.
     this.#inARow = accepted > 0 ? this.#inARow + accepted : 0;
     const isCrowded = this.#inARow >= BURST_CONNECTIONS;
     this.#lane.isHeldBack = isCrowded;
     if (isCrowded) this.#pacedUntilMs = this.#clock.now() + AFTERMATH_MS;
+    if (isCrowded && this.#clock.now() - this.#burstSinceMs >= BACKLOG_MS) this.onBacklog?.();
     let left = isCrowded ? STARTED_PER_CONNECTION * Math.max(1, secured) : STARTED_MAX;
     while (left > 0 && this.#started < this.#delayed.length) {
       const { request, sinceMs } = this.#delayed[this.#started]!;

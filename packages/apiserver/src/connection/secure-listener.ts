@@ -109,6 +109,9 @@ export class SecureListener {
     );
     this.#server = server;
     this.#acceptors = new ExtraAcceptors(server, BACKLOG, warn);
+    // client-go dials for each request beyond a connection's streams, and closes the connections that it
+    // turns out not to need: one busy client fills the kernel's queue while few connections are open.
+    burst.onBacklog = () => this.#acceptors.start();
     deferHandshakes(server, {
       timeoutMs: limits.handshakeTimeoutMs,
       isCrowded: () => this.#sockets.size >= limits.largeReadBuffersMax,
