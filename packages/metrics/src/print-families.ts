@@ -3,14 +3,21 @@
  * 100,000: other work runs between them.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Distribution } from "./distribution.ts";
 import type { Family, Labels, Sample } from "./family.ts";
 
 /** Bound: samples that a scrape handles in one turn of the event loop. */
 export const TURN_SAMPLES = 4_096;
 
+/** All samples of one series of a histogram. Most lines of a scrape are buckets, and need no object each. */
+export interface HistogramSeries {
+  readonly labels: Labels;
+  readonly distribution: Distribution;
+}
+
 /** A family whose samples may be made while they are printed. */
 export interface PrintedFamily extends Omit<Family, "values"> {
-  readonly values: Iterable<Sample>;
+  readonly values: Iterable<Sample | HistogramSeries>;
 }
 
 /** The text of each family, with a newline at its end. */
@@ -24,8 +31,15 @@ export async function printFamilies(
     let text = `# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}\n# TYPE ${name} ${type}\n`;
     const lines: string[] = [];
     for (const sample of values) {
-      lines.push(lineOf(name, sample, labelTexts));
-      if (++count % TURN_SAMPLES !== 0) continue;
+      if ("distribution" in sample) {
+        lines.push(linesOf(name, sample, labelTexts));
+        count += sample.distribution.counts.length + 2;
+      } else {
+        lines.push(lineOf(name, sample, labelTexts));
+        count++;
+      }
+      if (count < TURN_SAMPLES) continue;
+      count = 0;
       // Until it is joined a line is a tree of strings, which every garbage collection would have to copy.
       text += lines.splice(0).join("");
       await nextTurn();
@@ -37,8 +51,27 @@ export async function printFamilies(
 
 function lineOf(name: string, { metricName = name, labels = {}, value }: Sample, texts: LabelTexts): string {
   const pairs = texts.of(labels);
-  const number = value === Number.POSITIVE_INFINITY ? "+Inf" : `${value}`.replace("Infinity", "Inf");
-  return `${metricName}${pairs && `{${pairs}}`} ${number}\n`;
+  return `${metricName}${pairs && `{${pairs}}`} ${numberText(value)}\n`;
+}
+
+function linesOf(name: string, { labels, distribution }: HistogramSeries, texts: LabelTexts): string {
+  const { bounds, counts, sum } = distribution;
+  const pairs = texts.of(labels);
+  let total = 0;
+  // The first item makes `join` put the name and labels before each bucket.
+  const buckets = [""];
+  for (let i = 0; i < counts.length; i++) {
+    total += counts[i]!;
+    buckets.push(`${bounds[i] ?? "+Inf"}"} ${total}\n`);
+  }
+  const braced = pairs && `{${pairs}}`;
+  const totals = `${name}_sum${braced} ${numberText(sum)}\n${name}_count${braced} ${total}\n`;
+  return buckets.join(`${name}_bucket{${pairs && `${pairs},`}le="`) + totals;
+}
+
+function numberText(value: number): string {
+  if (value === Number.POSITIVE_INFINITY) return "+Inf";
+  return value === Number.NEGATIVE_INFINITY ? "-Inf" : `${value}`;
 }
 
 /** Consecutive samples mostly differ in their last label, so the text before it is reused. */

@@ -6,7 +6,7 @@ import { collectDefaultMetrics, type Metric, Registry } from "prom-client";
 import { Distribution } from "./distribution.ts";
 import { type Family, histogramSamples, type Sample } from "./family.ts";
 import type { Meter, MeteredFamily, MeterLabels, Tally } from "./meter.ts";
-import { type PrintedFamily, printFamilies } from "./print-families.ts";
+import { type HistogramSeries, type PrintedFamily, printFamilies } from "./print-families.ts";
 
 type Header = Omit<Family, "values">;
 
@@ -99,13 +99,13 @@ export class MetricsRegistry extends Registry implements Meter {
         }
       });
     }
-    function* read(): Generator<Sample> {
+    function* read<Item>(itemsOf: (labels: MeterLabels, child: Child) => Item[]): Generator<Item> {
       for (const [labels, child] of children.values()) {
-        if (!wasReset.has(child) || !isZero(child)) yield* samples(labels, child);
+        if (!wasReset.has(child) || !isZero(child)) yield* itemsOf(labels, child);
       }
     }
-    this.collect(header, () => [...read()]);
-    this.#printed.set(header.name, () => ({ ...header, values: read() }));
+    this.collect(header, () => [...read(samples)]);
+    this.#printed.set(header.name, () => ({ ...header, values: read(printedSeries) }));
     this.#families.set(header.name, family);
     return family;
   }
@@ -122,6 +122,10 @@ function isZero(child: Tally | Distribution): boolean {
 
 const newTally = (): Tally => ({ value: 0 });
 const tallySamples = (labels: MeterLabels, { value }: Tally): Sample[] => [{ labels, value }];
+
+function printedSeries(labels: MeterLabels, child: Tally | Distribution): (Sample | HistogramSeries)[] {
+  return child instanceof Distribution ? [{ labels, distribution: child }] : tallySamples(labels, child);
+}
 
 /** Prometheus text of families that were computed for one scrape, as the store's from one status. */
 export async function familiesText(families: readonly Family[]): Promise<string> {
