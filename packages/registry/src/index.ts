@@ -21,6 +21,7 @@ export type {
   ObjectStores,
   ObjectWatch,
   ReadPoint,
+  ResourceStatistics,
   ResourceStore,
   WatchEvent,
   WatchEventType,

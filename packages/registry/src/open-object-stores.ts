@@ -187,10 +187,13 @@ class KvObjectStores implements ObjectStores {
       group: store.resource.group,
       resource: store.resource.resource,
       objects: cache.tree.size,
+      bytes: cache.bytes,
       recentChanges: cache.ring.end - cache.ring.first,
       watches: store.watcher.size,
       eventsReceived: cache.eventsReceived,
       watchersTerminated: cache.watchersTerminated,
+      initEvents: cache.initEvents,
+      initializations: cache.initializations,
     }));
   }
 

@@ -221,6 +221,8 @@ export interface ResourceStatistics {
   readonly group: string;
   readonly resource: string;
   readonly objects: number;
+  /** The total size of the objects. */
+  readonly bytes: number;
   /** Changes that watches can be resumed from without reading the store. */
   readonly recentChanges: number;
   readonly watches: number;
@@ -228,6 +230,10 @@ export interface ResourceStatistics {
   readonly eventsReceived: number;
   /** Watches that ended because their clients read too slowly. */
   readonly watchersTerminated: number;
+  /** Events that watches have got for what was there when they opened: objects, or past changes. */
+  readonly initEvents: number;
+  /** How often the cache has loaded its whole state. */
+  readonly initializations: number;
 }
 
 /** The inputs of APF's work estimate for a resource, from memory. */

@@ -332,6 +332,18 @@ test("the stores tell how many objects and watches there are", async (t) => {
   t.is(of()?.watches, 0);
 });
 
+test("the stores count their bytes, their loads, and what watches get at their start", async (t) => {
+  const { configMaps, stores } = await openStores(t);
+  for (const name of ["a", "b", "c"]) await put(configMaps, name);
+  const of = () => stores.statistics().find(({ resource }) => resource === "configmaps")!;
+  const { bytes } = of();
+  const [whole, resumed] = [await follow(configMaps), await follow(configMaps, { resourceVersion: "3" })];
+  await put(configMaps, "d");
+  await Promise.all([whole.until(4), resumed.until(2)]);
+  t.true(bytes > 0);
+  t.like(of(), { initEvents: 3 + 1, initializations: 1, bytes: (bytes / 3) * 4 });
+});
+
 test("how much a request concerns is known from what is cached and watched", async (t) => {
   const { configMaps, stores } = await openStores(t);
   const of = () => stores.findExtent(configMaps.resource)!;

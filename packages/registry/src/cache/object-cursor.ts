@@ -79,6 +79,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#openedRevision = options.feedRevision();
     this.#revision = start.revision;
     this.#initial = start.initial;
+    options.cache.initEvents += start.initial?.length ?? 0;
     this.#enterRing();
   }
 
@@ -252,7 +253,9 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     const isShown = this.#shows(event.object);
     const isReported = this.#options.reportsUnreadable && !isShown;
     const seen = (isReported && unreadableEventOf(event, wasShown)) || event.seenBy(wasShown, isShown);
-    if (seen && this.#failure?.sequence !== AT_ONCE) into.push(seen);
+    if (!seen || this.#failure?.sequence === AT_ONCE) return;
+    into.push(seen);
+    if (event.revision <= this.#openedRevision) this.#options.cache.initEvents++;
   }
 
   #shows(object: CachedObject | undefined): boolean {

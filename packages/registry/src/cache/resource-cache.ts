@@ -52,6 +52,10 @@ export class ResourceCache {
   eventsReceived = 0;
   /** Watches that ended because their clients fell behind the ring and the store's history, for metrics. */
   watchersTerminated = 0;
+  /** Events that watches have got for what was there when they opened, for metrics. */
+  initEvents = 0;
+  /** How often the whole state was loaded, for metrics. */
+  initializations = 0;
   readonly #readForeign: ForeignReader;
   readonly #onChange: ((key?: string) => void) | undefined;
   readonly #pool = new BytePool();
@@ -130,6 +134,7 @@ export class ResourceCache {
     this.#changedAt = revision;
     this.#bytes = bytes;
     this.#isLoaded = true;
+    this.initializations++;
     this.#onChange?.();
   }
 

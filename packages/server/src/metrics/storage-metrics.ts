@@ -7,7 +7,7 @@ import { startTimer } from "@quorate/base";
 import type { Sample } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Kv } from "@quorate/mvcc";
-import type { ObjectStores, WriteObserver } from "@quorate/registry";
+import type { ObjectStores, ResourceStatistics, WriteObserver } from "@quorate/registry";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 
 /** Bound: how long a scrape waits for the store. Monitoring matters most while the store is down. */
@@ -41,7 +41,7 @@ export function measureWrites(registry: MetricsRegistry): (resource: ResourceTab
 
 /** Registers the metrics of the watch caches of one process. */
 export function measureCaches(registry: MetricsRegistry, stores: ObjectStores): void {
-  const samplesOf = (field: "eventsReceived" | "watchersTerminated"): Sample[] =>
+  const samplesOf = (field: Exclude<keyof ResourceStatistics, "group" | "resource">): Sample[] =>
     stores
       .statistics()
       .filter((one) => one[field] > 0 && one.group !== EVENTS_GROUP)
@@ -63,6 +63,32 @@ export function measureCaches(registry: MetricsRegistry, stores: ObjectStores): 
       type: "counter",
     },
     () => samplesOf("watchersTerminated"),
+  );
+  registry.collect(
+    {
+      name: "apiserver_init_events_total",
+      help: "Objects and past changes that watches have got at their start, by resource",
+      type: "counter",
+    },
+    () => samplesOf("initEvents"),
+  );
+  registry.collect(
+    {
+      name: "apiserver_watch_cache_initializations_total",
+      help: "How often the watch cache has loaded all objects, by resource",
+      type: "counter",
+      aggregator: "max",
+    },
+    () => samplesOf("initializations"),
+  );
+  registry.collect(
+    {
+      name: "apiserver_resource_size_estimate_bytes",
+      help: "Size of all objects in the watch cache, by resource",
+      type: "gauge",
+      aggregator: "max",
+    },
+    () => samplesOf("bytes"),
   );
 }
 
