@@ -1,3 +1,4 @@
+import { chosenPlugins } from "@quorate/admission";
 import { FeatureGates } from "@quorate/base/feature-gates";
 import { failureLine } from "@quorate/host/failure-line";
 import { shellWord } from "@quorate/host/shown-path";
@@ -180,6 +181,18 @@ test("underscores, -v=4, deprecated names and empty values are read as kube-apis
   t.like(flags, { v: 12, auditWebhookInitialBackoff: 3_000, oidcCaFile: undefined, etcdPrefix: "/a_b" });
   t.deepEqual(flags["serviceNodePortRange"], { first: 80, last: 90 });
   t.throws(() => parseServe("--no_such"), { message: /unknown option '--no_such'/ });
+});
+
+test("an empty --admission-control disables all plugins, unless other flags choose them", async (t) => {
+  const warnings: string[] = [];
+  const read = async (...args: string[]) => {
+    const flags = parseServe("--admission-control=", ...args) as unknown as ServeFlags;
+    return (await readApiServerSettings(flags, (text) => warnings.push(text))).admission!;
+  };
+  t.like(await read("--enable-admission-plugins=AlwaysDeny"), { enabled: ["AlwaysDeny"], disabled: [] });
+  t.deepEqual(warnings, []);
+  t.deepEqual(chosenPlugins(await read()), []);
+  t.regex(warnings.join(), /no admission plugin runs/);
 });
 
 test("flags for diagnostics and limits become settings, and /flagz has their values", async (t) => {

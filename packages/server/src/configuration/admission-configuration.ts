@@ -64,6 +64,8 @@ function choiceOf(flags: AdmissionFlags): Required<Pick<AdmissionSettings, "enab
   const { admissionControl: only } = flags;
   if (only === undefined) return { enabled, disabled };
   if (enabled.length > 0 || disabled.length > 0) {
+    // Deviation: kube-apiserver rejects an empty one too. Command lines that work keep working.
+    if (only.length === 0) return { enabled, disabled };
     const others = "--enable-admission-plugins and --disable-admission-plugins";
     throw new CodedError("BAD_FLAGS", `--admission-control can't be given beside ${others}: leave it out`);
   }

@@ -24,6 +24,8 @@ export async function readApiServerSettings(
   if (flags.auditLogPath === "-" && flags.apiWorkers > 1) {
     warn("with --api-workers, audit events above 4 KiB can interleave if stdout is a pipe: log to a file");
   }
+  if (flags.admissionControl?.length === 0 && !flags.enableAdmissionPlugins && !flags.disableAdmissionPlugins)
+    warn("--admission-control is empty, so no admission plugin runs: leave it out for the default ones");
   return {
     listen: { host: flags.bindAddress, port: flags.securePort },
     externalHost: flags.externalHostname ?? flags.advertiseAddress,

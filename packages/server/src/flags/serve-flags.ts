@@ -343,7 +343,9 @@ export function addServeFlags(command: Command): Command {
       command.addOption(option);
       // Safety: an empty --data-dir is the current directory, where a member may have its data.
       const isOptionalString = !parse && initial === undefined && rows !== MEMBER_FLAGS;
-      if (parse === list || parse === sparseList || isOptionalString) ignoreEmpty(command, option);
+      // Compat: an empty --admission-control enables no plugin, which is how kwokctl turns admission off.
+      const isList = (parse === list || parse === sparseList) && option.long !== "--admission-control";
+      if (isList || isOptionalString) ignoreEmpty(command, option);
     }
   }
   return acceptGoSpellings(addApiserverFlags(command));
