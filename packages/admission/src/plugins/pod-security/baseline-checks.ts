@@ -29,6 +29,11 @@ const CAPABILITIES: ReadonlySet<string> = new Set([
   ...["SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"],
 ]);
 
+/** Whether any check reads the annotation. */
+export function isCheckedAnnotation(key: string): boolean {
+  return key.startsWith(APP_ARMOR) || key === SECCOMP_POD || key.startsWith(SECCOMP_CONTAINER);
+}
+
 /** The type of a profile (AppArmor, seccomp) in a security context; undefined where none is set. */
 function profileType(security: JsonObject, key: string): string | undefined {
   return hasField(security, key) ? stringIn(objectIn(security, key), "type") : undefined;

@@ -2,8 +2,19 @@
  * Finds the existing pods of a namespace that violate a new enforce level, for warnings: they keep running.
  * Pods of one controller are alike, so one of each is checked first.
  */
-import { isTrueIn, type KubernetesObject, objectIn, stringIn, stringMapIn } from "@quorate/object";
+
+import {
+  addToGroup,
+  isTrueIn,
+  type KubernetesObject,
+  objectIn,
+  objectJson,
+  stringIn,
+  stringMapIn,
+} from "@quorate/object";
 import { type StoredObject, timeSliced } from "@quorate/registry";
+import { isCheckedAnnotation } from "./baseline-checks.ts";
+import { CHECKED_SPEC_FIELDS } from "./checked-fields.ts";
 import { PodUnderCheck } from "./pod-under-check.ts";
 import { type LevelVersion, levelText } from "./security-policy.ts";
 import { violationsOf } from "./security-standards.ts";
@@ -13,17 +24,30 @@ const PODS_MAX = 3000;
 /** Bound: how long the client waits for it. */
 const TIME_MAX_MS = 1000;
 
+const POD_FIELDS = {
+  metadata: { annotations: true, ownerReferences: { uid: true, controller: true } },
+  spec: { ...CHECKED_SPEC_FIELDS, runtimeClassName: true },
+} as const;
+
+interface NamedPod {
+  readonly name: string;
+  /** Has only `POD_FIELDS`. */
+  readonly pod: KubernetesObject;
+}
+
 /** Checks the pods of one namespace. */
 export class NamespacePods {
   readonly #enforced: LevelVersion;
   /** Exempt runtime classes. */
   readonly #exemptClasses: readonly string[];
-  /** Monotonic milliseconds. */
   readonly #newest: number;
+  /** Monotonic milliseconds. */
   readonly #now: () => number;
   readonly #controllers = new Set<string>();
   /** Pods by what is wrong with them. */
   readonly #found = new Map<string, string[]>();
+  /** What is wrong, by the JSON of the checked fields. */
+  readonly #reasons = new Map<string, string>();
   #checked = 0;
 
   constructor(enforced: LevelVersion, exemptClasses: readonly string[], now: () => number, newest: number) {
@@ -36,16 +60,19 @@ export class NamespacePods {
   /** The warnings for the client that changed the level, in a fixed order. */
   async warnings(namespace: string, pods: readonly StoredObject[]): Promise<string[]> {
     const endsAt = this.#now() + TIME_MAX_MS;
-    const further: StoredObject[] = [];
+    const repeated: NamedPod[] = [];
     let total = pods.length;
-    for (const list of [pods, further]) {
-      for await (const stored of timeSliced(list)) {
-        if (this.#checked >= PODS_MAX || this.#now() >= endsAt) break;
-        const pod = stored.decodeSparsely();
-        if (this.#exemptClasses.includes(stringIn(pod.spec, "runtimeClassName"))) total--;
-        else if (list === pods && this.#isRepeated(pod)) further.push(stored);
-        else this.#check(pod);
-      }
+    for await (const stored of timeSliced(pods)) {
+      if (this.#now() >= endsAt) break;
+      const { name } = stored;
+      const pod = stored.decodeSparsely(POD_FIELDS);
+      if (this.#exemptClasses.includes(stringIn(pod.spec, "runtimeClassName"))) total--;
+      else if (!this.#isRepeated(pod)) this.#check({ name, pod });
+      else if (repeated.length < PODS_MAX) repeated.push({ name, pod });
+    }
+    for await (const one of timeSliced(repeated)) {
+      if (this.#now() >= endsAt) break;
+      this.#check(one);
     }
     return [...this.#summary(namespace, total), ...this.#details()];
   }
@@ -58,15 +85,28 @@ export class NamespacePods {
     return isKnown;
   }
 
-  #check(pod: KubernetesObject): void {
+  #check({ name, pod }: NamedPod): void {
+    if (this.#checked >= PODS_MAX) return;
     this.#checked++;
-    const view = new PodUnderCheck(stringMapIn(pod.metadata, "annotations"), objectIn(pod, "spec"));
-    const reasons = violationsOf(this.#enforced, view, this.#newest).map(({ reason }) => reason);
-    if (reasons.length === 0) return;
-    const text = reasons.join(", ");
-    const names = this.#found.get(text);
-    if (names === undefined) this.#found.set(text, [pod.metadata.name ?? ""]);
-    else names.push(pod.metadata.name ?? "");
+    const reasons = this.#reasonsOf(pod);
+    if (reasons !== "") addToGroup(this.#found, reasons, name);
+  }
+
+  #reasonsOf(pod: KubernetesObject): string {
+    const spec = objectIn(pod, "spec");
+    const annotations = Object.entries(stringMapIn(pod.metadata, "annotations")).filter(([key]) =>
+      isCheckedAnnotation(key),
+    );
+    const key = objectJson([annotations, spec]);
+    let reasons = this.#reasons.get(key);
+    if (reasons === undefined) {
+      const view = new PodUnderCheck(Object.fromEntries(annotations), spec);
+      reasons = violationsOf(this.#enforced, view, this.#newest)
+        .map(({ reason }) => reason)
+        .join(", ");
+      this.#reasons.set(key, reasons);
+    }
+    return reasons;
   }
 
   #summary(namespace: string, total: number): string[] {

@@ -31,6 +31,9 @@ const VOLUMES_KNOWN = [
   ...["photonPersistentDisk", "portworxVolume", "scaleIO", "storageos"],
 ];
 
+/** The fields of a volume that the checks tell apart. */
+export const VOLUME_TYPES: readonly string[] = [...VOLUMES_ALLOWED, ...VOLUMES_KNOWN];
+
 /** Skips Windows pods, which can't set the checked fields. */
 export function exceptOnWindows(check: PodCheck): PodCheck {
   return (pod) => (pod.isWindows ? undefined : check(pod));

@@ -2,6 +2,7 @@
  * The Pod Security Standards: which checks each level makes, as of which version of Kubernetes 1. A version
  * that is newer than the newest change has the checks of that one.
  */
+import { BoundedCache } from "@quorate/base";
 import * as baseline from "./baseline-checks.ts";
 import type { PodCheck, PodUnderCheck, Violation } from "./pod-under-check.ts";
 import * as restricted from "./restricted-checks.ts";
@@ -122,12 +123,27 @@ export function violationsOf(
   pod: PodUnderCheck,
   newest = requested.minor,
 ): Violation[] {
-  const { level } = requested;
-  const minor = Math.min(requested.minor, newest);
+  const violations: Violation[] = [];
+  for (const check of checksOf(requested.level, Math.min(requested.minor, newest))) {
+    const violation = check(pod);
+    if (violation !== undefined) violations.push(violation);
+  }
+  return violations;
+}
+
+/** Bound: a namespace's label may name any version. */
+const knownChecks = new BoundedCache<string, readonly PodCheck[]>(100);
+
+function checksOf(level: LevelVersion["level"], minor: number): readonly PodCheck[] {
   if (level === "privileged") return [];
+  const key = `${level}:${minor}`;
+  let checks = knownChecks.get(key);
+  if (checks !== undefined) return checks;
   const strict = level === "restricted" ? RESTRICTED.filter(({ since }) => since[0]![0] <= minor) : [];
   const replaced = strict.map(({ instead }) => instead);
-  return [...BASELINE.filter(({ name }) => !replaced.includes(name)), ...strict]
-    .map(({ since }) => since.findLast(([first]) => first <= minor)?.[1](pod))
-    .filter((violation) => violation !== undefined);
+  checks = [...BASELINE.filter(({ name }) => !replaced.includes(name)), ...strict].flatMap(
+    ({ since }) => since.findLast(([first]) => first <= minor)?.[1] ?? [],
+  );
+  knownChecks.set(key, checks);
+  return checks;
 }
