@@ -8,6 +8,8 @@ import PQueue from "p-queue";
  * rollout over many nodes would cost the API server thousands of TLS handshakes.
  */
 const NODE_CALLS_MAX = 4;
+/** Bound: the same for a controller, whose batches would each begin with a hundred handshakes. */
+const CONTROLLER_CALLS_MAX = 16;
 /** As the kubelet's: after a server has hung for this long, there is time to renew the Lease at the next. */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
 
@@ -26,8 +28,13 @@ export function openApiClient(endpoint: ApiEndpoint, component: string): ApiClie
  * Calls wait for their turn; watches, which are opened, do not. With the transport's `connections` they would
  * wait too, and the wait would count towards a request's timeout.
  */
-class NodeClient extends ApiClient {
-  readonly #calls = new PQueue({ concurrency: NODE_CALLS_MAX });
+class QueuedClient extends ApiClient {
+  readonly #calls: PQueue;
+
+  constructor(endpoint: ApiEndpoint, component: string, concurrency: number) {
+    super(endpoint, optionsOf(component));
+    this.#calls = new PQueue({ concurrency });
+  }
 
   override call(...args: Parameters<ApiClient["call"]>): Promise<KubernetesObject> {
     return this.#calls.add(() => super.call(...args));
@@ -36,7 +43,12 @@ class NodeClient extends ApiClient {
 
 /** For everything that a node does about its pods. */
 export function openNodeClient(endpoint: ApiEndpoint): ApiClient {
-  return new NodeClient(endpoint, optionsOf("kubelet"));
+  return new QueuedClient(endpoint, "kubelet", NODE_CALLS_MAX);
+}
+
+/** As `openApiClient`, for a controller that writes many objects at once. */
+export function openControllerClient(endpoint: ApiEndpoint, component: string): ApiClient {
+  return new QueuedClient(endpoint, component, CONTROLLER_CALLS_MAX);
 }
 
 /** With a connection of its own, so that a heartbeat waits neither for pods nor for a handshake. */

@@ -5,7 +5,7 @@
  */
 import { type Log, lookupTable, messageOf, SystemClock } from "@quorate/base";
 import { type ApiClient, type ApiEndpoint, Reflector } from "@quorate/client";
-import { openApiClient } from "./open-api-client.ts";
+import { openApiClient, openControllerClient } from "./open-api-client.ts";
 import { autoscalerController } from "./workloads/autoscalers.ts";
 import { cronJobController } from "./workloads/cron-jobs.ts";
 import { daemonSetController } from "./workloads/daemon-sets.ts";
@@ -179,7 +179,7 @@ function startControllers(table: Controllers, access: ApiEndpoint, shared: ApiCl
   const clients: ApiClient[] = [];
   const caches = new Map<string, ObjectCache>();
   const controllers = Object.entries(table).map(([name, start]) => {
-    const api = openApiClient(access, name);
+    const api = openControllerClient(access, name);
     clients.push(api);
     const used: ObjectCache[] = [];
     const of: Caches = (resource) => {

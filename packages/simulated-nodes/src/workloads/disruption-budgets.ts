@@ -32,6 +32,7 @@ export function disruptionController(
     log,
     owners: budgets,
     owned: [],
+    podCountOf: ({ metadata }) => pods.countIn(metadata.namespace),
     sync: (budget) => sync(budget, budgets, pods, workloads),
   });
   for (const cache of [pods, ...workloads]) {

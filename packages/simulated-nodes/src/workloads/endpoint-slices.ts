@@ -34,6 +34,7 @@ export function endpointSliceController(
     log,
     owners: services,
     owned: [slices],
+    podCountOf: ({ metadata }) => pods.countIn(metadata.namespace),
     sync: (service) => sync(service, slices, pods),
   });
   return followingPods(controller, services, pods);
@@ -52,6 +53,7 @@ export function endpointsController(
     log,
     owners: services,
     owned: [endpoints],
+    podCountOf: ({ metadata }) => pods.countIn(metadata.namespace),
     sync: (service) => syncEndpoints(service, endpoints, pods),
   });
   return followingPods(controller, services, pods);

@@ -1,4 +1,4 @@
-/** A controller's writes for many objects. Each request in flight takes a connection of its own. */
+/** A controller's writes for many objects. */
 
 /** Bound: requests at a time. */
 const BATCH = 100;

@@ -1,4 +1,5 @@
 /** The scheduler's filters: selectors, taints, host ports and capacity. */
+import { BoundedCache } from "@quorate/base";
 import {
   type JsonObject,
   type KubernetesObject,
@@ -16,30 +17,49 @@ import { hasCondition } from "./object-cache.ts";
 const NOT_READY = "node.kubernetes.io/not-ready";
 const CORDON = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
-/** Why a pod does not fit a node, with kube-scheduler's message; undefined if it fits. */
-export function unfitReason(
-  pod: KubernetesObject,
-  node: KubernetesObject,
-  others: readonly KubernetesObject[],
-): string | undefined {
-  if (!hasCondition(node, "Ready")) return "node(s) were not ready";
-  const ineligible = ineligibleReason(pod, node);
-  if (ineligible !== undefined) return ineligible;
-  const ports = hostPortsOf(pod);
-  if (ports.length > 0 && others.flatMap(hostPortsOf).some((port) => ports.includes(port))) {
-    return "node(s) didn't have free ports for the requested pod ports";
-  }
-  const allocatable = stringMapIn(node.status, "allocatable");
-  if (others.length >= Number(allocatable["pods"] ?? 0)) return "Too many pods";
-  for (const resource of new Set(containersOf(pod).flatMap((one) => Object.keys(requestsOf(one))))) {
-    const free =
-      amount(allocatable[resource]) - others.reduce((sum, one) => sum + requestOf(one, resource), 0);
-    if (requestOf(pod, resource) > Math.max(free, 0)) return `Insufficient ${resource}`;
-  }
-  return undefined;
+/** What a pod takes of a node. */
+export interface PodDemand {
+  readonly requests: ReadonlyMap<string, number>;
+  readonly hostPorts: ReadonlySet<string>;
 }
 
-/** As `unfitReason`, but only taints and selectors, which decide where a DaemonSet has pods. */
+/** What the pods of a node take together. */
+export interface NodeUsage extends PodDemand {
+  readonly pods: number;
+}
+
+/** Sums the requests of a pod's containers, and collects their host ports. */
+export function demandOf(pod: KubernetesObject): PodDemand {
+  const resources = new Set(containersOf(pod).flatMap((one) => Object.keys(requestsOf(one))));
+  return {
+    requests: new Map(Array.from(resources, (resource) => [resource, requestOf(pod, resource)])),
+    hostPorts: new Set(hostPortsOf(pod)),
+  };
+}
+
+/** Returns why `pod` does not fit a node, with kube-scheduler's message; undefined if it fits. */
+export function fitFilter(
+  pod: KubernetesObject,
+): (node: KubernetesObject, used: NodeUsage) => string | undefined {
+  const { requests, hostPorts } = demandOf(pod);
+  return (node, used) => {
+    if (!hasCondition(node, "Ready")) return "node(s) were not ready";
+    const ineligible = ineligibleReason(pod, node);
+    if (ineligible !== undefined) return ineligible;
+    for (const port of hostPorts) {
+      if (used.hostPorts.has(port)) return "node(s) didn't have free ports for the requested pod ports";
+    }
+    const allocatable = stringMapIn(node.status, "allocatable");
+    if (used.pods >= Number(allocatable["pods"] ?? 0)) return "Too many pods";
+    for (const [resource, request] of requests) {
+      const free = amount(allocatable[resource]) - (used.requests.get(resource) ?? 0);
+      if (request > Math.max(free, 0)) return `Insufficient ${resource}`;
+    }
+    return undefined;
+  };
+}
+
+/** As `fitFilter`, but only taints and selectors, which decide where a DaemonSet has pods. */
 export function ineligibleReason(pod: KubernetesObject, node: KubernetesObject): string | undefined {
   if (node.spec?.["unschedulable"] === true && !isTolerated(pod, CORDON)) return "node(s) were unschedulable";
   if (!objectsIn(node.spec, "taints").every((one) => isTolerated(pod, one)))
@@ -62,10 +82,18 @@ function hostPortsOf(pod: KubernetesObject): string[] {
     .map((one) => `${one["hostIP"]}:${one["hostPort"]}/${one["protocol"]}`);
 }
 
+/** Bound: nodes and templates repeat a few quantities. */
+const amounts = new BoundedCache<string, number>(1_000);
+
 function amount(text: string | undefined): number {
   if (text === undefined) return 0;
-  const { unscaled, scale } = Quantity.parse(text);
-  return Number(unscaled) / 10 ** scale;
+  let known = amounts.get(text);
+  if (known === undefined) {
+    const { unscaled, scale } = Quantity.parse(text);
+    known = Number(unscaled) / 10 ** scale;
+    amounts.set(text, known);
+  }
+  return known;
 }
 
 /** Sidecars add to all that starts after them; other init containers run one at a time. */

@@ -47,6 +47,10 @@ class UidIndex {
     return this.#uids.get(key) ?? [];
   }
 
+  count(key: string): number {
+    return this.#uids.get(key)?.size ?? 0;
+  }
+
   set(object: KubernetesObject, before: KubernetesObject | undefined): void {
     const key = this.#keyOf(object);
     if (before !== undefined && this.#keyOf(before) !== key) this.delete(before);
@@ -144,6 +148,10 @@ export class ObjectCache {
 
   inNamespace(namespace: string | undefined): KubernetesObject[] {
     return this.#indexed(this.#state.indexes.namespace, namespace ?? "");
+  }
+
+  countIn(namespace: string | undefined): number {
+    return this.#state.indexes.namespace.count(namespace ?? "");
   }
 
   /** Those that the object of this uid controls. */

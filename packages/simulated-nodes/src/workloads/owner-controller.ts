@@ -21,21 +21,31 @@ export interface OwnerControllerOptions {
   readonly adopts?: boolean;
   /** Whether objects that are being deleted are reconciled too. */
   readonly syncsDeleted?: boolean;
+  /** How many pods a reconcile reads. If they are many, changes are collected for a while before each. */
+  readonly podCountOf?: (owner: KubernetesObject) => number;
   /** Returning a number requeues after that many milliseconds. The object must not be modified. */
   readonly sync: (object: KubernetesObject) => Promise<number | undefined>;
 }
 
 const CONCURRENCY = 5;
+/** Bound: with a reconcile for each change of each pod, their cost would grow with the square of the pods. */
+const BATCH = { podsMin: 200, podsPerMs: 10, msMax: 1_000 } as const;
+/** Begins the queue key that ends an owner's batch. The owner's own key may have a later timer. */
+const BATCH_END = "/batch/";
 
 /** Runs from construction until `stop`. */
 export class OwnerController {
   readonly #queue: WorkQueue;
+  readonly #podCountOf: OwnerControllerOptions["podCountOf"];
 
-  constructor({ name, log, kind, owners, owned, adopts, syncsDeleted, sync }: OwnerControllerOptions) {
+  constructor(options: OwnerControllerOptions) {
+    const { name, log, kind, owners, owned, adopts, syncsDeleted, sync } = options;
+    this.#podCountOf = options.podCountOf;
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
       concurrency: CONCURRENCY,
       run: async (key) => {
+        if (key.startsWith(BATCH_END)) return void this.#queue.add(key.slice(BATCH_END.length));
         const object = owners.find(key);
         if (object === undefined) return undefined;
         // The garbage collector deletes the dependents of an owner that is being deleted.
@@ -45,7 +55,7 @@ export class OwnerController {
       },
       failed: (object, why) => log("debug", `${name} tries again`, { object, why }),
     });
-    owners.onChange((object) => this.#queue.add(keyOf(object)));
+    owners.onChange((object) => this.addAll([object]));
     for (const cache of owned) {
       cache.onChange((object, before) => {
         const { namespace } = object.metadata;
@@ -54,7 +64,7 @@ export class OwnerController {
           .flatMap((one) => one?.metadata.ownerReferences ?? [])
           .filter((one) => one.controller && one.kind === kind)
           .map((one) => one.name);
-        for (const name of new Set(names)) this.#queue.add(`${namespace ?? ""}/${name}`);
+        this.addAll([...new Set(names)].flatMap((name) => owners.find(`${namespace ?? ""}/${name}`) ?? []));
         if (adopts && isOrphan(object)) {
           this.addAll(owners.inNamespace(namespace).filter((owner) => selectorOf(owner)(object)));
         }
@@ -64,7 +74,11 @@ export class OwnerController {
 
   /** Enqueues all owners. */
   addAll(objects: Iterable<KubernetesObject>): void {
-    for (const object of objects) this.#queue.add(keyOf(object));
+    for (const object of objects) {
+      const pods = this.#podCountOf?.(object) ?? 0;
+      if (pods < BATCH.podsMin) this.#queue.add(keyOf(object));
+      else this.#queue.addAfter(BATCH_END + keyOf(object), Math.min(pods / BATCH.podsPerMs, BATCH.msMax));
+    }
   }
 
   stop(): Promise<void> {

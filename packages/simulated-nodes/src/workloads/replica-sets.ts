@@ -29,6 +29,7 @@ export function replicaSetController(
     owners: sets,
     owned: [pods],
     adopts: true,
+    podCountOf: (set) => numberIn(set.status, "replicas"),
     sync: (set) => sync(set, sets, pods),
   });
 }
@@ -43,7 +44,7 @@ async function sync(
   const template = objectIn(set.spec, "template");
   const missing = Math.min(wanted - active.length, BURST);
   const failure = await createPods(missing, () => pods.create(podOf(set, template)));
-  const surplus = byDeletionOrder(active).slice(0, Math.min(Math.max(active.length - wanted, 0), BURST));
+  const surplus = missing < 0 ? byDeletionOrder(active).slice(0, Math.min(-missing, BURST)) : [];
   await Promise.all(surplus.map((pod) => pods.delete(pod)));
   await reportFailure(set, sets, failure);
   const requeueMs = await writeStatus(set, sets, pods);

@@ -2,22 +2,13 @@
  * persistentvolume-binder-controller, with a provisioner of volumes that exist only as objects: binds claims,
  * and releases or deletes their volumes afterwards.
  */
-import type { Log } from "@quorate/base";
+import { type Log, SystemClock, type Timer } from "@quorate/base";
 import { type ApiClient, ApiError } from "@quorate/client";
-import {
-  fieldOf,
-  type KubernetesObject,
-  type LabelSelectorSpec,
-  labelSelectorFrom,
-  objectIn,
-  objectsIn,
-  Quantity,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import { fieldOf, type KubernetesObject, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
 import { EventWriter } from "../pods/event-writer.ts";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
+import { requestOf, smallestFit } from "./volume-fit.ts";
 
 /** What the binder watches. */
 export interface VolumeCaches {
@@ -34,6 +25,8 @@ const IS_DEFAULT = "storageclass.kubernetes.io/is-default-class";
 const CLASSES = "/apis/storage.k8s.io/v1/storageclasses";
 /** Of two default classes from the same second the first by name wins, so this one sorts late. */
 const DEFAULT_CLASS = "virtual-disk";
+/** Bound: volumes that appear within this time cause one pass over the unbound claims. */
+const RETRY_ALL_MS = 50;
 
 /** Creates the default StorageClass, unless the cluster has one. */
 export async function ensureDefaultClass(api: ApiClient): Promise<void> {
@@ -76,6 +69,9 @@ export class VolumeBinder {
   readonly #volumesOf: (claimKey: string) => KubernetesObject[];
   /** The versions of claims that have had their event. */
   readonly #reported = new WeakSet<KubernetesObject>();
+  /** By the uid of the claim that is being synced: the uid of the free volume that it has chosen. */
+  readonly #chosen = new Map<string, string>();
+  #retryTimer: Timer | undefined;
 
   constructor(api: ApiClient, caches: VolumeCaches, log: Log) {
     const { claims, volumes, classes, pods } = caches;
@@ -88,7 +84,7 @@ export class VolumeBinder {
       ...shared,
       kind: "PersistentVolumeClaim",
       owners: claims,
-      sync: (claim) => this.#syncClaim(claim),
+      sync: (claim) => this.#syncClaim(claim).finally(() => this.#chosen.delete(claim.metadata.uid!)),
     });
     const ofVolumes = new OwnerController({
       ...shared,
@@ -100,10 +96,15 @@ export class VolumeBinder {
     this.#controllers = [ofClaims, ofVolumes];
     const retry = (keys: readonly string[]) => ofClaims.addAll(keys.flatMap((key) => claims.find(key) ?? []));
     const claimsByPhase = claims.indexBy((claim) => (isBound(claim) ? "bound" : "unbound"));
-    const retryAll = () => ofClaims.addAll(claimsByPhase("unbound"));
-    volumes.onChange((volume, before = volume) => {
-      // Claims that have lost a free volume to another try again without their backoff.
-      if (claimKeyOf(volume) === "" || claimKeyOf(before) === "") retryAll();
+    const clock = new SystemClock();
+    const retryAll = () => {
+      this.#retryTimer ??= clock.setTimer(RETRY_ALL_MS, () => {
+        this.#retryTimer = undefined;
+        ofClaims.addAll(claimsByPhase("unbound"));
+      });
+    };
+    volumes.onChange((volume) => {
+      if (claimKeyOf(volume) === "") retryAll();
       else retry([claimKeyOf(volume)]);
     });
     classes.onChange(retryAll);
@@ -112,6 +113,7 @@ export class VolumeBinder {
   }
 
   async stop(): Promise<void> {
+    this.#retryTimer?.cancel();
     await Promise.all(this.#controllers.map((controller) => controller.stop()));
   }
 
@@ -154,10 +156,11 @@ export class VolumeBinder {
     ) {
       return undefined;
     }
-    const [smallest] = candidates("")
-      .filter((one) => fits(one, claim))
-      .sort((a, b) => sizeOf(a).compare(sizeOf(b)));
-    if (smallest !== undefined) return smallest;
+    const smallest = smallestFit(candidates(""), claim, new Set(this.#chosen.values()));
+    if (smallest !== undefined) {
+      this.#chosen.set(claim.metadata.uid!, smallest.metadata.uid!);
+      return smallest;
+    }
     if (wanted === "" && stringIn(storageClass, "provisioner") === PROVISIONER) {
       return volumes.create(provisioned(claim, stringIn(storageClass, "reclaimPolicy")));
     }
@@ -242,28 +245,6 @@ function claimKeyOf({ spec }: KubernetesObject): string {
 /** For a volume that names the claim: not if it means a former claim of that name. */
 function isReservedFor({ spec }: KubernetesObject, { metadata }: KubernetesObject): boolean {
   return ["", metadata.uid].includes(stringIn(objectIn(spec, "claimRef"), "uid"));
-}
-
-function sizeOf({ spec }: KubernetesObject): Quantity {
-  return Quantity.parse(stringIn(objectIn(spec, "capacity"), "storage"));
-}
-
-function requestOf({ spec }: KubernetesObject): string {
-  return stringIn(objectIn(objectIn(spec, "resources"), "requests"), "storage");
-}
-
-function fits(volume: KubernetesObject, claim: KubernetesObject): boolean {
-  const selector = (fieldOf(claim.spec, "selector") ?? {}) as LabelSelectorSpec;
-  const modes = stringsIn(volume.spec, "accessModes");
-  return (
-    volume.metadata.deletionTimestamp === undefined &&
-    ["storageClassName", "volumeMode"].every(
-      (field) => stringIn(volume.spec, field) === stringIn(claim.spec, field),
-    ) &&
-    stringsIn(claim.spec, "accessModes").every((mode) => modes.includes(mode)) &&
-    sizeOf(volume).compare(Quantity.parse(requestOf(claim))) >= 0 &&
-    labelSelectorFrom(selector).matches(volume.metadata.labels)
-  );
 }
 
 function provisioned(claim: KubernetesObject, persistentVolumeReclaimPolicy: string): KubernetesObject {
