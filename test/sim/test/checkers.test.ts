@@ -211,17 +211,22 @@ test("a log that forgets what it acknowledged, or holds what was never written, 
   });
   const start = { index: 0, term: 0 };
   const hardState = { term: 1, vote: 2n, commit: 0 };
-  const recover = (entries: ReturnType<typeof entry>[], found = hardState): number => {
+  const recover = (
+    entries: ReturnType<typeof entry>[],
+    found = hardState,
+    pending = [entry(2, 2), entry(3, 2)],
+  ): number => {
     const problems: string[] = [];
     const log = new LogPromises(1n, (_, message) => problems.push(message));
     log.begun({ entries: [entry(1), entry(2)], hardState });
     log.done();
-    log.begun({ entries: [entry(2, 2), entry(3, 2)] });
+    log.begun({ entries: pending });
     log.recovered({ hardState: found, start, entries });
     return problems.length;
   };
   t.is(recover([entry(1), entry(2)]), 0);
   t.is(recover([entry(1), entry(2, 2), entry(3, 2)]), 0);
+  t.is(recover([entry(1, 2)], hardState, [entry(3), entry(1, 2)]), 0);
   t.is(recover([entry(1)]), 1);
   t.is(recover([entry(1), entry(2, 3)]), 1);
   t.is(recover([entry(1), entry(2)], { ...hardState, vote: 0n }), 1);

@@ -47,9 +47,8 @@ export class LogPromises {
       this.#entries.clear();
       this.#last = this.#trim = batch.reset.index;
     }
-    const first = batch.entries[0];
-    if (first) for (let index = first.index; index <= this.#last; index++) this.#entries.delete(index);
     for (const { index, term, data } of batch.entries) {
+      for (let replaced = index; replaced <= this.#last; replaced++) this.#entries.delete(replaced);
       this.#entries.set(index, { term, data });
       this.#last = index;
     }
@@ -66,8 +65,9 @@ export class LogPromises {
       pending?.entries.some(({ index, term }) => index === entry.index && term === entry.term) ?? false;
     const wasReset = pending?.reset !== undefined && start.index === pending.reset.index;
     if (!wasReset && !this.#isForgotten) {
-      // A pending batch that replaced entries may have survived and made those behind it void.
-      const replacedFrom = pending?.entries[0]?.index ?? Number.POSITIVE_INFINITY;
+      // A pending batch that replaced entries may have survived and made those behind it void. A new leader's
+      // entries can follow the old one's in one batch, so the lowest index need not be the first.
+      const replacedFrom = Math.min(...(pending?.entries.map(({ index }) => index) ?? []));
       const survived = entries.some(isPending);
       const due = survived ? Math.min(this.#last, replacedFrom - 1) : this.#last;
       if (last < due) this.#report(`entry ${due} was acknowledged, the log ends at ${last}`);
