@@ -129,7 +129,7 @@ test("while connections queue, a few lists of a turn don't wait, and the others 
   t.deepEqual([await turn(1), await turn(0), await turn(0), await turn(1)], [[], [2_000], [2_000], [0]]);
 });
 
-test("a backlog is reported when connections keep arriving in every turn, and not for a short burst", async (t) => {
+test("connections that keep arriving in every turn are a backlog, and a short burst is none", async (t) => {
   const clock = new ManualClock();
   const burst = new ReconnectBurst(() => {}, clock, { isHeldBack: false });
   const reportedAt: number[] = [];

@@ -18,10 +18,8 @@ const BRACE_BIT = 0x20;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 /** By byte, within a string. Compat: Go escapes the characters of HTML. */
-const IS_SPECIAL = Uint8Array.from(
-  { length: 256 },
-  (_, byte) => +'"\\<>&'.includes(String.fromCharCode(byte)),
-);
+const IS_SPECIAL = new Uint8Array(256);
+for (const byte of Buffer.from('"\\<>&')) IS_SPECIAL[byte] = 1;
 /** Bound: what one byte can become. The cost ends indentation before level 600. */
 const LINE_BYTES_MAX = 4096;
 /** The level of a list's items, and of a Table's rows. */
