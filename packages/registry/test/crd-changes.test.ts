@@ -185,5 +185,7 @@ test("a watch can't resume from before its CRD pruned or defaulted more, on any 
     t.is(await resumed(store, revisions[0]!, true), added);
   }
   await kv.compact({ revision: revisions[2]! + 1 });
-  t.is(await resumed(dials("v1"), revisions[2]!), "ERROR 410", "its CRD of that time is not known");
+  t.is(await resumed(dials("v1"), revisions[2]!), added, "the watch cache still has the CRD of that time");
+  t.is(await resumed(dials("v1"), revisions[1]!), "ERROR 410");
+  t.is(await resumed(later.stores.store("example.com", "dials"), revisions[2]!), "ERROR 410");
 });

@@ -18,8 +18,8 @@ export function changeOf(before: KindVersions, now: KindVersions | undefined): S
 }
 
 /**
- * Compares one version of a custom resource with its earlier states. They are read from the store, so a
- * server that started after a change responds as the others do.
+ * Compares one version of a custom resource with its earlier states. Those that the watch cache lacks are
+ * read from the store, so a server that started after a change responds as the others do.
  */
 export class CrdHistory {
   readonly #crds: ResourceBase;
@@ -39,15 +39,28 @@ export class CrdHistory {
   async requireUnchangedSince(revision: number): Promise<void> {
     const name = `${this.#resource.resource}.${this.#resource.group}`;
     if ((this.#crds.cache.tree.get(name)?.revision ?? 0) <= revision) return;
-    const earlier = await this.#crds.readObject(name, revision).catch((error: unknown) => {
-      if (!hasCode(error, "COMPACTED")) throw error;
-      throw expired(`too old resource version: ${revision} (${error.details.compactRevision})`);
-    });
+    const earlier = await this.#crdAt(name, revision);
     if (earlier === undefined) return;
     if (this.#compared?.revision !== earlier.revision) {
       this.#compared = { revision: earlier.revision, error: this.#changeSince(earlier) };
     }
     if (this.#compared.error) throw this.#compared.error;
+  }
+
+  async #crdAt(name: string, revision: number): Promise<CachedObject | undefined> {
+    const { ring } = this.#crds.cache;
+    // Compat: the watch cache outlasts a compaction, and kube-apiserver resumes from it.
+    if (revision >= ring.completeSince) {
+      const scope = { key: name };
+      const next = (sequence: number) => ring.skipFor(scope, sequence, ring.end);
+      for (let at = next(ring.after(revision)); at < ring.end; at = next(at + 1)) {
+        if (ring.at(at).key === name) return ring.at(at).previous;
+      }
+    }
+    return this.#crds.readObject(name, revision).catch((error: unknown) => {
+      if (!hasCode(error, "COMPACTED")) throw error;
+      throw expired(`too old resource version: ${revision} (${error.details.compactRevision})`);
+    });
   }
 
   #changeSince(earlier: CachedObject): StatusError | undefined {
