@@ -45,6 +45,21 @@ test("a pod takes requests and host ports of its node until it ends", (t) => {
   t.deepEqual([feasible(placed, "", large), feasible(placed, "", exposed)], ["a1,a2,b1", "a1,a2,b1"]);
 });
 
+test("a host port on all addresses conflicts with that port on any", (t) => {
+  const placed = new PlacedPods();
+  const on = (hostIP?: string, protocol = "TCP") => ({
+    containers: [{ ports: [{ hostPort: 80, protocol, ...(hostIP && { hostIP }) }] }],
+  });
+  placed.set(objectOf("all", {}, { ...on(), nodeName: "a1" }));
+  placed.set(objectOf("one", {}, { ...on("10.0.0.1"), nodeName: "a2" }));
+  t.deepEqual(
+    [on(), on("0.0.0.0"), on("10.0.0.1"), on("10.0.0.2"), on("", "UDP")].map((one) =>
+      feasible(placed, "", one),
+    ),
+    ["b1", "b1", "b1", "a2,b1", "a1,a2,b1"],
+  );
+});
+
 test("pods of one template are one group, which affinity follows through relabelling and deletion", (t) => {
   const placed = new PlacedPods();
   const spec = { ...affinity("podAntiAffinity", "web", "host"), nodeName: "a1" };

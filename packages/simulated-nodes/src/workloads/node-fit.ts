@@ -15,11 +15,13 @@ import { hasCondition } from "./object-cache.ts";
 
 /** The not-ready taint of every new node. Ignored here: the node's Ready condition is used instead. */
 const NOT_READY = "node.kubernetes.io/not-ready";
+const ALL_ADDRESSES = "0.0.0.0";
 const CORDON = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
 /** What a pod takes of a node. */
 export interface PodDemand {
   readonly requests: ReadonlyMap<string, number>;
+  /** Each as `port/protocol`, and again with its address in front. */
   readonly hostPorts: ReadonlySet<string>;
 }
 
@@ -33,7 +35,7 @@ export function demandOf(pod: KubernetesObject): PodDemand {
   const resources = new Set(containersOf(pod).flatMap((one) => Object.keys(requestsOf(one))));
   return {
     requests: new Map(Array.from(resources, (resource) => [resource, requestOf(pod, resource)])),
-    hostPorts: new Set(hostPortsOf(pod)),
+    hostPorts: new Set(hostPortsOf(pod).flatMap(({ ip, port }) => [port, `${ip}:${port}`])),
   };
 }
 
@@ -41,12 +43,15 @@ export function demandOf(pod: KubernetesObject): PodDemand {
 export function fitFilter(
   pod: KubernetesObject,
 ): (node: KubernetesObject, used: NodeUsage) => string | undefined {
-  const { requests, hostPorts } = demandOf(pod);
+  const { requests } = demandOf(pod);
+  const conflicting = hostPortsOf(pod).flatMap(({ ip, port }) =>
+    ip === ALL_ADDRESSES ? [port] : [`${ip}:${port}`, `${ALL_ADDRESSES}:${port}`],
+  );
   return (node, used) => {
     if (!hasCondition(node, "Ready")) return "node(s) were not ready";
     const ineligible = ineligibleReason(pod, node);
     if (ineligible !== undefined) return ineligible;
-    for (const port of hostPorts) {
+    for (const port of conflicting) {
       if (used.hostPorts.has(port)) return "node(s) didn't have free ports for the requested pod ports";
     }
     const allocatable = stringMapIn(node.status, "allocatable");
@@ -75,11 +80,14 @@ function requestsOf(container: JsonObject): Readonly<Record<string, string>> {
   return stringMapIn(objectIn(container, "resources"), "requests");
 }
 
-function hostPortsOf(pod: KubernetesObject): string[] {
+function hostPortsOf(pod: KubernetesObject): { readonly ip: string; readonly port: string }[] {
   const ports = containersOf(pod).flatMap((container) => objectsIn(container, "ports"));
   return ports
     .filter((one) => one["hostPort"])
-    .map((one) => `${one["hostIP"]}:${one["hostPort"]}/${one["protocol"]}`);
+    .map((one) => ({
+      ip: stringIn(one, "hostIP") || ALL_ADDRESSES,
+      port: `${one["hostPort"]}/${one["protocol"]}`,
+    }));
 }
 
 /** Bound: nodes and templates repeat a few quantities. */
