@@ -60,6 +60,19 @@ test("a host port on all addresses conflicts with that port on any", (t) => {
   );
 });
 
+test("pod-level requests replace those of the containers, and the overhead adds to them", (t) => {
+  const placed = new PlacedPods();
+  const requesting = (cpu: string) => ({ resources: { requests: { cpu } } });
+  placed.set(
+    objectOf("pod", {}, { ...requesting("500m"), containers: [requesting("250m")], nodeName: "a1" }),
+  );
+  placed.set(objectOf("vm", {}, { overhead: { cpu: "750m" }, containers: [{}], nodeName: "a2" }));
+  t.deepEqual(
+    ["500m", "750m"].map((cpu) => feasible(placed, "", requesting(cpu))),
+    ["a1,b1", "b1"],
+  );
+});
+
 test("pods of one template are one group, which affinity follows through relabelling and deletion", (t) => {
   const placed = new PlacedPods();
   const spec = { ...affinity("podAntiAffinity", "web", "host"), nodeName: "a1" };

@@ -30,11 +30,15 @@ export interface NodeUsage extends PodDemand {
   readonly pods: number;
 }
 
-/** Sums the requests of a pod's containers, and collects their host ports. */
+/** Sums a pod's requests and overhead, and collects its host ports. */
 export function demandOf(pod: KubernetesObject): PodDemand {
-  const resources = new Set(containersOf(pod).flatMap((one) => Object.keys(requestsOf(one))));
+  const [ofPod, overhead] = [requestsOf(objectIn(pod, "spec")), stringMapIn(pod.spec, "overhead")];
+  const resources = new Set([ofPod, overhead, ...containersOf(pod).map(requestsOf)].flatMap(Object.keys));
+  const totalOf = (resource: string) =>
+    (ofPod[resource] === undefined ? requestOf(pod, resource) : amount(ofPod[resource])) +
+    amount(overhead[resource]);
   return {
-    requests: new Map(Array.from(resources, (resource) => [resource, requestOf(pod, resource)])),
+    requests: new Map(Array.from(resources, (resource) => [resource, totalOf(resource)])),
     hostPorts: new Set(hostPortsOf(pod).flatMap(({ ip, port }) => [port, `${ip}:${port}`])),
   };
 }
@@ -76,8 +80,8 @@ function containersOf({ spec }: KubernetesObject): JsonObject[] {
   return [...objectsIn(spec, "initContainers"), ...objectsIn(spec, "containers")];
 }
 
-function requestsOf(container: JsonObject): Readonly<Record<string, string>> {
-  return stringMapIn(objectIn(container, "resources"), "requests");
+function requestsOf(containerOrPodSpec: JsonObject): Readonly<Record<string, string>> {
+  return stringMapIn(objectIn(containerOrPodSpec, "resources"), "requests");
 }
 
 function hostPortsOf(pod: KubernetesObject): { readonly ip: string; readonly port: string }[] {
