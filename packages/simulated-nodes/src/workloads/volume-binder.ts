@@ -164,6 +164,9 @@ export class VolumeBinder {
     if (wanted === "" && stringIn(storageClass, "provisioner") === PROVISIONER) {
       return volumes.create(provisioned(claim, stringIn(storageClass, "reclaimPolicy")));
     }
+    // No change of a volume would requeue the claim if the other one gives up its choice.
+    if (this.#chosen.size > 0 && smallestFit(candidates(""), claim, new Set()) !== undefined)
+      throw new Error("other claims have chosen the volumes that fit");
     if (!this.#reported.has(claim)) {
       this.#reported.add(claim);
       const message =
