@@ -56,6 +56,15 @@ test("what comes during a write goes together into the next, and is released aft
   t.deepEqual(released, [1, 2, 3]);
 });
 
+test("the commit of a membership change is written at once", (t) => {
+  const { log, writer } = open();
+  const lazy = { entries: [], mustSync: false, afterPersist: [] };
+  writer.write({ ...lazy, hardState: hard(5), committed: [entry(4)] });
+  t.is(log.batches.length, 0);
+  writer.write({ ...lazy, committed: [{ ...entry(5), type: "conf" }] });
+  t.like(log.batches, [{ hardState: hard(5) }]);
+});
+
 test("a commit index alone waits for the next write, and messages keep their order behind those under way", async (t) => {
   const { log, writer, released, write } = open();
   writer.write({ entries: [], hardState: hard(5), mustSync: false, afterPersist: [] });

@@ -64,9 +64,12 @@ export class LogWriter {
     readonly hardState?: HardState;
     readonly mustSync: boolean;
     readonly afterPersist: readonly Message[];
+    readonly committed?: readonly Entry[];
   }): void {
     const lazy = !work.mustSync && work.entries.length === 0;
     if (lazy && work.hardState) this.#lazy = work.hardState;
+    // Safety: a removed member exits. One that forgot the removal in a crash could need its vote forever.
+    if (lazy && work.committed?.some(({ type }) => type === "conf")) this.#syncCommit();
     if (lazy && work.afterPersist.length === 0) return;
     this.#submit({
       reset: undefined,
@@ -105,8 +108,12 @@ export class LogWriter {
 
   /** Resolves when all that was queued is durable, or the log has failed. */
   async drained(): Promise<void> {
-    if (this.#lazy && !this.#failed) this.#submit({ ...EMPTY, mustSync: true });
+    this.#syncCommit();
     if (this.#writing) await new Promise<void>((resolve) => this.#idle.push(resolve));
+  }
+
+  #syncCommit(): void {
+    if (this.#lazy) this.#submit({ ...EMPTY, mustSync: true });
   }
 
   #submit(pending: Pending): void {
