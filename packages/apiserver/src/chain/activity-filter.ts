@@ -83,15 +83,20 @@ function keyOf({ user, program, resource }: Client): string {
 function rowOf(rows: Rows, { user, headers, info }: Exchange): ClientActivity {
   const resource = info.subresource ? `${info.resource}/${info.subresource}` : info.resource;
   const own = { user: user?.name ?? "", program: userAgentName(headers["user-agent"]), resource };
-  const known = rows.get(keyOf(own));
-  if (known) return known;
-  const isGrouped = rows.size >= NODE_ROWS_MAX && user !== undefined && nodeOf(user) !== undefined;
-  const client = isGrouped ? { ...own, user: OTHER_NODES } : own;
-  return addRow(rows, rows.size < ROWS_MAX || rows.has(keyOf(client)) ? client : OTHERS);
+  const isNode = user !== undefined && nodeOf(user) !== undefined;
+  const row = isNode
+    ? (findRow(rows, own, NODE_ROWS_MAX) ?? findRow(rows, { ...own, user: OTHER_NODES }, ROWS_MAX))
+    : findRow(rows, own, ROWS_MAX);
+  return row ?? findRow(rows, OTHERS, Number.POSITIVE_INFINITY)!;
 }
 
-function addRow(rows: Rows, client: Client): ClientActivity {
+/** Adds the row if it is missing, unless there are `rowsMax` already. */
+function findRow(rows: Rows, client: Client, rowsMax: number): ClientActivity | undefined {
   const key = keyOf(client);
-  if (!rows.has(key)) rows.set(key, { ...client, writes: 0, watches: 0 });
-  return rows.get(key)!;
+  let row = rows.get(key);
+  if (row === undefined && rows.size < rowsMax) {
+    row = { ...client, writes: 0, watches: 0 };
+    rows.set(key, row);
+  }
+  return row;
 }
