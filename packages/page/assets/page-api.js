@@ -5,6 +5,8 @@ const KEY = "quorate-token";
 const TIMEOUT_MS = 12_000;
 /** Bound: objects in one response. All pods of a large cluster are longer than a string can be. */
 const PAGE_OBJECTS = 5000;
+/** Bound: the time from one watch request to the next. */
+const RESUME_MS = 1000;
 
 /** An error response. */
 export class ApiError extends Error {
@@ -100,14 +102,30 @@ function parseJson(text) {
 }
 
 /**
- * Passes on the events of a watch, line by line, until it ends or the signal aborts.
+ * Passes on the changes after a list's resource version. A watch that the server ends, as it does at a
+ * timeout, is resumed. Resolves at an error event, such as a 410: the caller then has to relist.
  *
  * @param {string} path
+ * @param {string} resourceVersion
  * @param {{ accept?: string, signal: AbortSignal }} options
  * @param {(event: { type: string, object: any }) => void} seen
  */
-export function watch(path, options, seen) {
-  return readLines(path, options, (line) => line !== "" && seen(parseJson(line)));
+export async function watch(path, resourceVersion, options, seen) {
+  let last = resourceVersion;
+  let hasFailed = false;
+  for (;;) {
+    const earliestMs = performance.now() + RESUME_MS;
+    await readLines(withQuery(path, `watch=1&resourceVersion=${last}`), options, (line) => {
+      if (line === "") return;
+      const event = parseJson(line);
+      hasFailed ||= event.type === "ERROR";
+      if (hasFailed) return;
+      last = event.object.metadata.resourceVersion;
+      seen(event);
+    });
+    if (hasFailed) return;
+    await new Promise((resolve) => setTimeout(resolve, earliestMs - performance.now()));
+  }
 }
 
 /**

@@ -87,9 +87,9 @@ export function eventList(signal, object) {
     events.clear();
     for (const event of items) keep(event);
     draw();
-    await watch(`${query}&watch=1&resourceVersion=${revision}`, { signal }, (change) => {
+    await watch(query, revision, { signal }, (change) => {
       if (change.type === "DELETED") events.delete(change.object.metadata.uid);
-      else if (change.type !== "ERROR") keep(change.object);
+      else keep(change.object);
       draw();
     });
   }).catch((error) => list.fail(error, !object));

@@ -143,9 +143,7 @@ function tableOf(resource, pane, signal) {
       list.fail(error, resource.isNamespaced);
       throw error;
     });
-    const from = `${path}?watch=1&resourceVersion=${revision}`;
-    await watch(from, { accept: TABLE, signal }, ({ type, object }) => {
-      if (type === "ERROR") return;
+    await watch(path, revision, { accept: TABLE, signal }, ({ type, object }) => {
       for (const row of take(object)) {
         if (type === "DELETED") rows.delete(row.key);
         else rows.set(row.key, row);

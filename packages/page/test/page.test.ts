@@ -1,4 +1,4 @@
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import { PAGE_FILES } from "../src/index.ts";
 
 type LineDiff = (before: string, after: string) => { readonly sign: string; readonly text: string }[];
@@ -86,16 +86,32 @@ test("a route survives its URL, whatever the names hold", async (t) => {
   t.like(currentRoute("#Objects/%"), { view: "Objects", resource: "%", namespace: "" });
 });
 
-test("a list is read in pages, the first of any revision, and not indented", async (t) => {
-  const { listPages } = await load("api");
+/** Responds to each request with the next of the bodies; returns the paths that are requested. */
+function respondWith(t: ExecutionContext, ...bodies: string[]): string[] {
   const { fetch } = globalThis;
   const asked: string[] = [];
   Object.assign(globalThis, {
     sessionStorage: { getItem: () => null },
-    fetch: async (path: string) =>
-      Response.json({ metadata: { continue: asked.push(path) < 2 ? "a=" : "" } }),
+    fetch: async (path: string) => new Response(bodies[asked.push(path) - 1]),
   });
   t.teardown(() => void Object.assign(globalThis, { fetch, sessionStorage: undefined }));
+  return asked;
+}
+
+test.serial("a watch that times out is resumed from its last event, until an error event", async (t) => {
+  const { watch } = await load("api");
+  const event = (type: string, resourceVersion?: string) =>
+    `${JSON.stringify({ type, object: { metadata: { resourceVersion } } })}\n`;
+  const asked = respondWith(t, event("ADDED", "6") + event("DELETED", "8"), event("ERROR"));
+  const seen: string[] = [];
+  await watch("/pods", "5", {}, ({ type }: { type: string }) => seen.push(type));
+  t.deepEqual(seen, ["ADDED", "DELETED"]);
+  t.deepEqual(asked, ["/pods?watch=1&resourceVersion=5", "/pods?watch=1&resourceVersion=8"]);
+});
+
+test.serial("a list is read in pages, the first of any revision, and not indented", async (t) => {
+  const { listPages } = await load("api");
+  const asked = respondWith(t, '{"metadata":{"continue":"a="}}', '{"metadata":{}}');
   let pages = 0;
   for await (const _page of listPages("/events?a=b", {})) pages++;
   t.is(pages, 2);
