@@ -1,5 +1,5 @@
 /**
- * `npm test`: types, format and lint, then every package's suite through turbo. Their output passes through;
+ * `npm test`: types, format and lint, and through turbo the tidy test and all suites. Output passes through;
  * the last line is `N passed, N failed, N skipped`, summed over all suites, and the exit code agrees.
  * Tests that need etcd or kube-apiserver are skipped where these are not on PATH; `--reference` builds both.
  */
@@ -80,30 +80,22 @@ function printAndCount(line) {
   count.readLine(stripVTControlCharacters(line));
 }
 
-// These run side by side, since each mostly uses one core.
-const checks = [
-  ["types", "tsc", "--noEmit", "-p", "tsconfig.json"],
-  ["format and lint", "biome", "check", "--error-on-warnings"],
-  ["tidy", "ava", "--config", "scripts/ava.config.js"],
-].map(([title, program, ...args]) => {
+/** Prints the output when the program has ended. */
+async function check(title, program, ...args) {
   const lines = [];
-  return { title, program, lines, ended: run(program, args, (line) => lines.push(line)) };
-});
-
-for (const { title, program, lines, ended } of checks) {
-  print(`\n== ${title}`);
-  const exitCode = await ended;
-  if (program === "ava") {
-    count.startRun();
-    for (const line of lines) printAndCount(line);
-    count.endRun(exitCode);
-  } else {
-    for (const line of lines) print(line);
-    count.add(title, exitCode);
-  }
+  const exitCode = await run(program, args, (line) => lines.push(line));
+  print([`\n== ${title}`, ...lines].join("\n"));
+  count.add(title, exitCode);
 }
 
-print("\n== packages");
+// These run beside the build, which uses one core.
+const checks = [
+  check("types", "tsc", "--noEmit", "-p", "tsconfig.json"),
+  check("format and lint", "biome", "check", "--error-on-warnings"),
+];
+
+// In turbo.json all suites but test/e2e wait for the tidy test, so that one starts first: it is the longest,
+// and leaves a core idle if it runs last.
 count.startRun();
 const turbo = [
   "run",
@@ -120,6 +112,7 @@ const turbo = [
   `--config=${join(ROOT, "scripts", "test-groups", "ava-config.mjs")}`,
 ];
 count.endRun(await run("turbo", turbo, printAndCount));
+await Promise.all(checks);
 
 print(`\n${count.summary().join("\n")}`);
 process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;
