@@ -31,6 +31,8 @@ test("scale reads and writes the replicas and nothing else", async (t) => {
     409,
     "its version is old now",
   );
+  const foreign = await admin.put(path, { ...read.json, metadata: { name: "scaled", uid: "other" } });
+  t.regex(foreign.json.message, /StorageError: invalid object, Code: 4, .*UID in precondition: other/);
   const patched = await admin.patch(path, "merge", { spec: { replicas: 7 } });
   t.is(patched.json.spec.replicas, 7);
   const { json } = await admin.get(`${DEPLOYMENTS}/scaled`);
@@ -68,6 +70,9 @@ test("a status write changes the status alone, any other write all but the statu
 test("a pod is bound once", async (t) => {
   const { admin } = t.context;
   await admin.post(PODS, pod("bound"));
+  const stale = { ...binding("bound", "n1"), metadata: { name: "bound", resourceVersion: "1" } };
+  const refused = await admin.post(`${PODS}/bound/binding`, stale);
+  t.regex(refused.json.message, /StorageError: invalid object, .*ResourceVersion in precondition: 1,/);
   const first = await admin.post(`${PODS}/bound/binding`, binding("bound", "n1"));
   t.is(first.status, 201);
   t.is(first.json.status, "Success");

@@ -97,7 +97,11 @@ test("an update that names another uid is a 409 and changes nothing", async (t) 
   const foreign = { ...configMap("mine", { a: "2" }), metadata: { name: "mine", uid: "other" } };
   const answer = await admin.put(`${CONFIG_MAPS}/mine`, foreign);
   t.is(answer.status, 409);
-  t.true(answer.json.message.includes("UID in precondition: other"));
+  const key = "Key: /registry/configmaps/default/mine";
+  t.regex(
+    answer.json.message,
+    new RegExp(`StorageError: invalid object, Code: 4, ${key}.*precondition: other`),
+  );
   t.deepEqual((await admin.get(`${CONFIG_MAPS}/mine`)).json.data, { key: "value" });
 });
 

@@ -5,7 +5,13 @@
  */
 
 import type { CommitTimes } from "@quorate/mvcc";
-import type { FieldSelector, KubernetesObject, LabelSelector, ShardSelector } from "@quorate/object";
+import type {
+  FieldSelector,
+  KubernetesObject,
+  LabelSelector,
+  ObjectMeta,
+  ShardSelector,
+} from "@quorate/object";
 import type { ResourceTable, StrategyContext, SubresourceName } from "@quorate/schema";
 import type { CacheImage } from "./cache/cache-image.ts";
 import type { Pacer } from "./pacer.ts";
@@ -152,6 +158,8 @@ export interface UpdateOptions {
   readonly sharesCurrent?: boolean;
   /** `change` and the strategy read few of the object's fields. */
   readonly isSparse?: boolean;
+  /** Checked before `change` is called, also of an object to be created. Empty values check nothing. */
+  readonly preconditions?: Pick<ObjectMeta, "uid" | "resourceVersion">;
 }
 
 /** meta/v1 DeleteOptions, validated. */

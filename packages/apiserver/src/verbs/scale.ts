@@ -28,7 +28,6 @@ import { type MediaType, OBJECT_OFFER, type Offer } from "../response/media-type
 import { admissionRequest, type WriteKind, writeContext } from "./admit.ts";
 import { readPointOf } from "./read-point.ts";
 import { readSent } from "./read-sent.ts";
-import { otherUid } from "./update.ts";
 
 const SCALE: GroupVersionKind = { group: "autoscaling", version: "v1", kind: "Scale" };
 /** Compat: the initial value of a write if a custom resource has no replicas yet. */
@@ -51,7 +50,8 @@ export async function updateScale(request: ResourceRequest): Promise<void> {
   const media = negotiate(request);
   const sent = await readSent(request, SCALE, "UpdateOptions");
   requireName(request, sent.object);
-  await write(request, media, sent.options, () => structuredClone(sent.object));
+  const options = { ...sent.options, uid: sent.object.metadata.uid };
+  await write(request, media, options, () => structuredClone(sent.object));
 }
 
 /** Sets the replicas of an object from a patch of its Scale. */
@@ -79,7 +79,7 @@ export async function patchScale(request: ResourceRequest): Promise<void> {
 async function write(
   request: ResourceRequest,
   media: MediaType,
-  options: WriteOptions,
+  options: WriteOptions & { readonly uid?: string | undefined },
   change: ChangeScale,
 ): Promise<void> {
   const { schema, admission } = request.api;
@@ -116,6 +116,7 @@ async function write(
       return object;
     },
     context satisfies WriteContext,
+    { preconditions: { uid: options.uid } },
   );
   const written = object.decode();
   if (access.read(written, UNSET_REPLICAS).replicas === UNSET_REPLICAS) {
@@ -141,7 +142,8 @@ function validateScale(request: ResourceRequest, scale: KubernetesObject, before
     throw conflict(request.ref, request.name);
   }
   if (uid && uid !== before.metadata.uid) {
-    throw conflict(request.ref, request.name, otherUid(uid, before.metadata.uid ?? ""));
+    const why = `UID in precondition: ${uid}, UID in object meta: ${before.metadata.uid}`;
+    throw conflict(request.ref, request.name, `Precondition failed: ${why}`);
   }
   const replicas = numberIn(scale.spec, "replicas");
   // Custom resources get this error from their own validation, which names their CRD's specReplicasPath.

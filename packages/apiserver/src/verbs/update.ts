@@ -1,5 +1,5 @@
 /** PUT of an object, its status or another part that has the object's kind. */
-import { conflict, type KubernetesObject } from "@quorate/object";
+import type { KubernetesObject } from "@quorate/object";
 import { toStorage } from "../body/decode-object.ts";
 import { bindIdentity } from "../body/object-identity.ts";
 import { dropRepeatedOwners } from "../body/owner-references.ts";
@@ -33,7 +33,6 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
       if (current === undefined) await requireCreate(request);
       const wanted = unused ?? bind(await sent.again());
       unused = undefined;
-      requireSameUid(request, wanted, current);
       const tracking = trackUpdate(request, current && codec.versioned(current), wanted, writer);
       if (tracking !== undefined) await tracking;
       const next = toStorage(api, wanted, resource);
@@ -46,24 +45,9 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
     {
       createIfAbsent: resource.flags.createOnUpdate && request.subresource === undefined,
       sharesCurrent: true,
+      // An update that names a uid is meant for that object and for no later one of the same name.
+      preconditions: { uid: sent.object.metadata.uid },
     },
   );
   return api.representation.sendObject(exchange, created ? 201 : 200, object, codec, media);
-}
-
-/** An update that names a uid is meant for that object and for no later one of the same name. */
-function requireSameUid(
-  request: ResourceRequest,
-  next: KubernetesObject,
-  current: KubernetesObject | undefined,
-): void {
-  const wanted = next.metadata.uid;
-  const actual = current?.metadata.uid ?? "";
-  if (!wanted || wanted === actual) return;
-  throw conflict(request.ref, request.name, otherUid(wanted, actual));
-}
-
-/** The error for a write whose uid precondition names another object of the same name. */
-export function otherUid(wanted: string, actual: string): string {
-  return `Precondition failed: UID in precondition: ${wanted}, UID in object meta: ${actual}`;
 }

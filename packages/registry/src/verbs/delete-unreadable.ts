@@ -6,6 +6,7 @@ import { conflict, notFound } from "@quorate/object";
 import { objectKey } from "../object-key.ts";
 import type { DeleteResult } from "../resource-store.ts";
 import type { DeleteRequest } from "./delete-object.ts";
+import { storageConflict } from "./update-preconditions.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 /** Throws a 409 for an object that can be read. */
@@ -18,13 +19,8 @@ export async function deleteUnreadable(
   const object = await writer.readStored(key);
   if (object === undefined) throw notFound(resource, name);
   if (isDecodable(() => object.decode())) {
-    const where = `Key: ${writer.prefix}${key}, ResourceVersion: 0`;
     const why = "unsafe deletion is not allowed because the object is decodable from storage";
-    throw conflict(
-      resource,
-      name,
-      `StorageError: invalid object, Code: 4, ${where}, AdditionalErrorMsg: ${why}`,
-    );
+    throw storageConflict({ resource, writer }, { namespace, name }, why);
   }
   if (context.dryRun) return { object, deleted: true };
   const outcome = await writer.remove(key, object.revision);

@@ -31,6 +31,7 @@ import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";
 import { mayRetry } from "./may-retry.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
+import { checkUpdatePreconditions } from "./update-preconditions.ts";
 import { UpdateTurn } from "./update-turn.ts";
 import { validationFailure } from "./validation-failure.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
@@ -126,6 +127,7 @@ async function attempt(
   if (pacer?.isLarge) await pacer.pause();
   const { isSparse, sharesCurrent } = request.options;
   const current = await decode(origin.object, isSparse);
+  checkUpdatePreconditions(environment, request, current.metadata);
   const given = sharesCurrent ? current : await decode(origin.object, isSparse);
   if (pacer?.isLarge) await pacer.pause();
   const next = await request.change(given);
@@ -141,10 +143,12 @@ async function attempt(
 
 async function createAbsent(
   environment: WriteEnvironment,
-  { change, context, options, name }: UpdateRequest,
+  request: UpdateRequest,
   key: string,
 ): Promise<UpdateResult | { readonly current: CachedObject | undefined }> {
+  const { change, context, options, name } = request;
   if (!options.createIfAbsent) throw notFound(environment.resource, name);
+  checkUpdatePreconditions(environment, request, undefined);
   const object = await change(undefined);
   environment.trackFields(undefined, object, context);
   object.metadata.name = name;

@@ -27,7 +27,6 @@ import { PLAIN_OFFER } from "../../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "../admit.ts";
 import { readSent } from "../read-sent.ts";
 import { sendSuccess } from "../send-success.ts";
-import { otherUid } from "../update.ts";
 import { setPodCondition } from "./pod-condition.ts";
 
 const BINDING: GroupVersionKind = { group: "", version: "v1", kind: "Binding" };
@@ -56,7 +55,7 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
       name,
       (pod) => assign(pod as KubernetesObject, binding, api.clock.wallMs(), api.schema.gates),
       context,
-      { isSparse: true },
+      { isSparse: true, preconditions: binding.metadata },
     );
   sendSuccess(request, media, object.revision);
 }
@@ -89,12 +88,8 @@ function assign(
   nowMs: number,
   gates: FeatureGates,
 ): KubernetesObject {
-  const { name = "", uid, resourceVersion } = pod.metadata;
+  const { name = "" } = pod.metadata;
   const wanted = binding.metadata;
-  if (wanted.uid && wanted.uid !== uid) {
-    throw conflict(POD_REF, name, otherUid(wanted.uid, uid ?? ""));
-  }
-  if (wanted.resourceVersion && wanted.resourceVersion !== resourceVersion) throw conflict(POD_REF, name);
   if (pod.metadata.deletionTimestamp) {
     throw reject(name, `pod ${name} is being deleted, cannot be assigned to a host`);
   }
@@ -116,8 +111,6 @@ function assign(
   setPodCondition(status, { type: "PodScheduled", status: "True" }, nowMs);
   return pod;
 }
-
-const POD_REF = { group: "", resource: "pods" };
 
 function reject(name: string, why: string): Error {
   return conflict(BINDING_REF, name, why);
