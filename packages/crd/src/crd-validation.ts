@@ -58,10 +58,11 @@ export function validateCrd(
   const spec = crd.spec ?? {};
   const errors: FieldError[] = [];
   if (current === undefined) {
-    const { name = "" } = crd.metadata;
     const expected = `${stringIn(objectIn(spec, "names"), "plural")}.${stringIn(spec, "group")}`;
-    if (name !== expected) {
-      errors.push(invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group'));
+    for (const field of ["generateName", "name"] as const) {
+      const name = crd.metadata[field];
+      if (!name || name === expected) continue;
+      errors.push(invalid(`metadata.${field}`, name, 'must be spec.names.plural+"."+spec.group'));
     }
   }
   addErrors(errors, new CrdSpecValidator(spec, current?.spec, context?.gates).errors());

@@ -76,6 +76,12 @@ test("names, scope, versions and the group's approval", (t) => {
   ]);
 });
 
+test("generateName must be the CRD's name too, and a missing name is left to the check of metadata", (t) => {
+  t.deepEqual(errorsOf({ ...widgets({ type: "object" }), metadata: { generateName: "w-" } }), [
+    'metadata.generateName: Invalid value: "w-": must be spec.names.plural+"."+spec.group',
+  ]);
+});
+
 test("a version with stored objects stays, and so do names that are in use", (t) => {
   const before = widgets({ type: "object" });
   before.metadata.resourceVersion = "1";
