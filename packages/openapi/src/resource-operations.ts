@@ -76,8 +76,11 @@ class OperationBuilder {
   readonly #root: string;
   readonly #tag: string;
   readonly #idInfix: string;
-  /** The custom resource whose operations are being added; "" for a built-in one. */
-  #customResource = "";
+  /**
+   * Whether a custom resource is being added. Compat: kube-apiserver describes those by other rules, which
+   * shape the methods of generated clients.
+   */
+  #isCustom = false;
 
   constructor(schema: SchemaRegistry, group: string, version: string) {
     this.#schema = schema;
@@ -101,7 +104,7 @@ class OperationBuilder {
   }
 
   addResource(resource: ResourceTable): void {
-    this.#customResource = resource.customKind === undefined ? "" : resource.resource;
+    this.#isCustom = resource.customKind !== undefined;
     const kind = { group: this.#group, version: this.#version, kind: resource.kind };
     const base = resource.namespaced ? `${this.#root}/namespaces/{namespace}` : this.#root;
     const scope = resource.namespaced ? [NAMESPACE] : [];
@@ -120,8 +123,7 @@ class OperationBuilder {
       this.#addList({ ...collection, path, inPath: [], isNamespaced: false }, "ForAllNamespaces");
     }
     // Custom resources never had the old paths of watches.
-    if (resource.verbs.includes("watch") && this.#customResource === "")
-      this.#addWatches(collection, [name, ...scope]);
+    if (resource.verbs.includes("watch") && !this.#isCustom) this.#addWatches(collection, [name, ...scope]);
     for (const subresource of resource.subresources) this.#addSubresource(collection, subresource);
   }
 
@@ -132,17 +134,19 @@ class OperationBuilder {
     if (resource.verbs.includes("create"))
       this.#addCreate(place, "", `create ${withArticle(resource.kind)}`, model);
     if (!resource.verbs.includes("deletecollection")) return;
-    const list = this.#queryOf("ListOptions").filter(
-      ({ name }) => name !== "watch" && name !== "allowWatchBookmarks",
-    );
+    const list = this.#queryOf("ListOptions");
+    const selecting = list.filter(({ name }) => name !== "watch" && name !== "allowWatchBookmarks");
+    const ofBuiltin = {
+      query: [...selecting, ...this.#queryOf("DeleteOptions")],
+      body: { model: `${META}DeleteOptions`, required: false },
+    };
     this.#add(place, {
       method: "delete",
       verb: "delete",
       description: `delete collection of ${resource.kind}`,
       action: "deletecollection",
       suffix: "Collection",
-      query: [...list, ...this.#queryOf("DeleteOptions")],
-      body: { model: `${META}DeleteOptions`, required: false },
+      ...(this.#isCustom ? { query: list } : ofBuiltin),
       responses: { 200: `${META}Status` },
       media: "object",
     });
@@ -150,7 +154,7 @@ class OperationBuilder {
 
   #addList(place: Place, suffix: string): void {
     const { kind } = place.resource;
-    const isWatchable = place.resource.verbs.includes("watch");
+    const isWatchable = place.resource.verbs.includes("watch") && !this.#isCustom;
     this.#add(place, {
       method: "get",
       verb: "list",
@@ -210,6 +214,7 @@ class OperationBuilder {
         verb: "read",
         description,
         action: "get",
+        query: this.#isCustom ? this.#queryOf("GetOptions") : [],
         responses: { 200: model },
       });
     }
@@ -235,7 +240,7 @@ class OperationBuilder {
       const body = {
         model: `${META}Patch`,
         required: true,
-        types: this.#customResource === "" ? PATCHES : CUSTOM_PATCHES,
+        types: this.#isCustom ? CUSTOM_PATCHES : PATCHES,
       };
       this.#add(place, {
         ...common,
@@ -245,7 +250,7 @@ class OperationBuilder {
         action: "patch",
         query,
         body,
-        responses,
+        responses: this.#isCustom ? { 200: model } : responses,
       });
     }
   }
@@ -276,7 +281,8 @@ class OperationBuilder {
 
   #addSubresource(collection: Place, subresource: SubresourceTable): void {
     const kind = { group: subresource.group, version: subresource.version, kind: subresource.kind };
-    const name: PathParameter = { name: "name", description: `name of the ${subresource.kind}` };
+    const named = this.#isCustom ? collection.resource : subresource;
+    const name: PathParameter = { name: "name", description: `name of the ${named.kind}` };
     const path = `${collection.path}/{name}/${subresource.name}`;
     const place = { ...collection, kind, path, inPath: [name, ...collection.inPath] };
     const suffix = capitalized(subresource.name);
@@ -346,19 +352,21 @@ class OperationBuilder {
     const scope = place.isNamespaced ? "Namespaced" : "";
     this.operations.push({
       ...rest,
-      ...(this.#customResource !== "" && { media: "custom" }),
+      ...(this.#isCustom && { media: "custom" }),
       path: place.path,
       id: `${verb}${this.#idInfix}${early}${scope}${place.resource.kind}${late}`,
       tag: this.#tag,
       query,
       inPath: place.inPath,
       isPretty: place.isPretty,
-      kind: place.kind,
+      kind: this.#isCustom
+        ? { group: this.#group, version: this.#version, kind: place.resource.kind }
+        : place.kind,
     });
   }
 
   #model(kind: { group: string; version: string; kind: string }): TypeName {
-    const isOwn = this.#customResource !== "" && kind.group === this.#group && kind.version === this.#version;
+    const isOwn = this.#isCustom && kind.group === this.#group && kind.version === this.#version;
     return isOwn ? crdModelName(kind) : this.#schema.typeOf(kind).name;
   }
 

@@ -83,7 +83,7 @@ export class SchemaCollector {
     const model = this.#defined.get(name);
     if (model === undefined) return undefined;
     const { kind, isList } = model;
-    const shared = this.#sharedProperties(isList ? "ConfigMapList" : "ConfigMap");
+    const shared = this.#sharedProperties(isList ? "PodList" : "ConfigMap");
     if (!isList) {
       const build = () => objectModel(kind, shared, this.#dialect);
       if (this.#dialect === "v3") return build();

@@ -41,6 +41,13 @@ test("a CRD brings its resources into discovery and OpenAPI, and takes them away
   t.truthy(schemas["com.example.v1.WidgetList"]);
   t.regex(JSON.stringify(document!.paths), /application\/merge-patch/);
   t.notRegex(JSON.stringify(document!.paths), /application\/strategic/);
+  const paths = document!.paths as Record<string, Record<string, JsonObject>>;
+  const collection = "/apis/example.com/v1/namespaces/{namespace}/widgets";
+  const { get, patch } = paths[`${collection}/{name}`]!;
+  t.like(get!.parameters, [{ name: "resourceVersion" }]);
+  t.deepEqual(Object.keys(patch!.responses!), ["200", "401"]);
+  t.deepEqual(paths[collection]!.delete!.parameters, paths[collection]!.get!.parameters);
+  t.is(paths[collection]!.delete!.requestBody, undefined);
   schema.setCrdResources("widgets.example.com", []);
   t.is(schema.findGroup("example.com"), undefined);
 });
