@@ -71,11 +71,12 @@ function failed(client: WebhookClient, path: string, cause: Error): WebhookCallE
 
 function textOf({ status, headers, body }: HttpResponse): string {
   const text = body.toString("utf8");
-  const contentType = headers.get("content-type") ?? "application/json";
+  const contentType = headers.get("content-type");
   if (status < 200 || status > 206)
-    throw new WebhookCallError(status, messageOfStatus(status, contentType, text));
+    throw new WebhookCallError(status, messageOfStatus(status, contentType || "text/plain", text));
   if (text !== "") return text;
-  const what = `0-length response with status code: ${status} and content type: ${contentType}`;
+  const shown = contentType ?? "application/json";
+  const what = `0-length response with status code: ${status} and content type: ${shown}`;
   throw new WebhookCallError(NO_RESPONSE, what);
 }
 

@@ -1,10 +1,13 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { type PeerCertificate, rootCertificates } from "node:tls";
 import { gzipSync } from "node:zlib";
 import { CodedError } from "@quorate/base";
 import test, { type ExecutionContext } from "ava";
+import { callWebhook } from "../src/call-webhook.ts";
 import { findProxy } from "../src/http/find-proxy.ts";
 import { retryPauseMs } from "../src/retry-pause.ts";
+import { checkSubjectAltNames } from "../src/server-identity.ts";
 import { WebhookClient } from "../src/webhook-client.ts";
 
 interface Peer {
@@ -93,6 +96,25 @@ test("what is no response is said, and its connection is gone", async (t) => {
     await t.throwsAsync(() => ask(given), { message: told });
     t.is(given.client.connections, 0);
   }
+});
+
+test("a server without TLS, and an error without a content type, are reported as by Go", async (t) => {
+  const { client } = await peer(t, (socket) => socket.end("HTTP/1.1 500 Error\r\n\r\nboom"));
+  await t.throwsAsync(callWebhook(client, "{}", 10_000), { message: /^an error on the server \("boom"\)/ });
+  const secure = new WebhookClient({ url: client.origin.replace("http", "https"), ca: rootCertificates[0] });
+  t.teardown(() => secure.close());
+  await t.throwsAsync(callWebhook(secure, "{}", 10_000), { message: /gave HTTP response to HTTPS client$/ });
+});
+
+test("a certificate for other names is refused with Go's message", (t) => {
+  const check = (host: string, subjectaltname: string) =>
+    checkSubjectAltNames(host, { subjectaltname } as PeerCertificate)?.message;
+  const names = "DNS:a.svc, IP Address:10.0.0.1, DNS:b.svc";
+  t.is(check("b.svc", names), undefined);
+  t.is(check("c.svc", names), "certificate is valid for a.svc, b.svc, not c.svc");
+  t.is(check("10.0.0.2", names), "certificate is valid for 10.0.0.1, not 10.0.0.2");
+  t.regex(check("10.0.0.2", "DNS:a.svc")!, /^cannot validate certificate for 10.0.0.2 .* any IP SANs$/);
+  t.regex(check("c.svc", "IP Address:10.0.0.1")!, /^certificate is not valid for any names, .* c.svc$/);
 });
 
 test("an exchange ends with its time, and so does its connection", async (t) => {

@@ -14,7 +14,6 @@ const UNTRUSTED = "tls: failed to verify certificate: x509: ";
 const CERTIFICATE_CAUSES: Readonly<Record<string, string>> = lookupTable({
   CERT_HAS_EXPIRED: "certificate has expired or is not yet valid",
   DEPTH_ZERO_SELF_SIGNED_CERT: "certificate signed by unknown authority",
-  ERR_TLS_CERT_ALTNAME_INVALID: "certificate is not valid for this address",
   SELF_SIGNED_CERT_IN_CHAIN: "certificate signed by unknown authority",
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "certificate signed by unknown authority",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: "certificate signed by unknown authority",
@@ -25,7 +24,7 @@ export function dialFailureText(error: unknown, where: string): string {
   const { code = "", errors } = error as { readonly code?: string; readonly errors?: readonly unknown[] };
   // Several addresses of one name were tried.
   if (errors !== undefined && errors.length > 0) return dialFailureText(errors.at(-1), where);
-  const untrusted = CERTIFICATE_CAUSES[code];
+  const untrusted = code === "ERR_TLS_CERT_ALTNAME_INVALID" ? messageOf(error) : CERTIFICATE_CAUSES[code];
   if (untrusted !== undefined) return UNTRUSTED + untrusted;
   return `dial tcp ${where}: ${CAUSES[code] ?? messageOf(error)}`;
 }

@@ -32,6 +32,8 @@ function wordsFor(code: string, error: unknown, address: string): string {
   if (code === "CERT_HAS_EXPIRED") return `${verify} certificate has expired or is not yet valid`;
   if (code === "CERT_NOT_YET_VALID") return `${verify} certificate has expired or is not yet valid`;
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return `${verify} ${message}`;
+  // OpenSSL reads "HTTP/" as the header of a TLS record; Node reports it with one of several codes.
+  if (message.includes("wrong version number")) return "http: server gave HTTP response to HTTPS client";
   if (code === "ECONNREFUSED") return `dial tcp ${address}: connect: connection refused`;
   if (code === "ETIMEDOUT") return `dial tcp ${address}: i/o timeout`;
   if (code === "EHOSTUNREACH") return `dial tcp ${address}: connect: no route to host`;
