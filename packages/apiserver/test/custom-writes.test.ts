@@ -42,6 +42,18 @@ test("an empty list of managed fields keeps them, an empty entry forgets them", 
   t.deepEqual([reset.status, owners(reset)], [200, undefined]);
 });
 
+test("the last page of custom resources has an empty continue token, unlike their Table", async (t) => {
+  const { admin } = await start(t);
+  const token = async (path: string, headers?: Json) =>
+    (await admin.get(path, headers)).json.metadata.continue;
+  t.deepEqual(
+    [await token(DIALS), await token(DIALS, TABLE), await token(DEFINITIONS)],
+    ["", undefined, undefined],
+  );
+  t.regex((await admin.get(DIALS, { accept: "application/yaml" })).text, /^metadata:\n {2}continue: ""$/m);
+  t.is((await admin.delete(DIALS)).json.metadata.continue, "");
+});
+
 test("the row of a CRD in a list is that of the CRD alone", async (t) => {
   const { admin } = await start(t, { a: { type: "string", description: "long ".repeat(10_000) } });
   const cells = async (path: string) => (await admin.get(path, TABLE)).json.rows[0].cells;

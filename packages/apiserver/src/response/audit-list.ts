@@ -5,7 +5,7 @@
 import type { AuditRecord } from "@quorate/audit";
 import { type JsonObject, type KubernetesObject, parseJson } from "@quorate/object";
 import { type ListResult, type StoredObject, timeSliced } from "@quorate/registry";
-import { listMetadata } from "./list-chunks.ts";
+import { listMetadata, objectListMetadata } from "./list-chunks.ts";
 import type { MediaType } from "./media-type.ts";
 import { partialJson, type ResourceCodec } from "./resource-codec.ts";
 import { type TableOptions, tableRow } from "./table-chunks.ts";
@@ -21,11 +21,15 @@ export interface ListForm {
 /** Other requests run between its objects. */
 export function auditList(audit: AuditRecord, result: ListResult, form: ListForm): Promise<void> {
   const { codec, media, table } = form;
-  const metadata = listMetadata(result) as KubernetesObject["metadata"];
-  const list =
+  const list = (
     media.form === ""
-      ? { kind: codec.listKind.kind, apiVersion: codec.apiVersion, metadata }
-      : { kind: media.form, apiVersion: `meta.k8s.io/${media.metaVersion}`, metadata };
+      ? {
+          kind: codec.listKind.kind,
+          apiVersion: codec.apiVersion,
+          metadata: objectListMetadata(codec, result),
+        }
+      : { kind: media.form, apiVersion: `meta.k8s.io/${media.metaVersion}`, metadata: listMetadata(result) }
+  ) as KubernetesObject;
   const columns = table && { columnDefinitions: codec.kind.printer.columns };
   const isWhole = media.form === "" || table?.include === "Object";
   const bytes = isWhole ? result.items.reduce((sum, item) => sum + item.bytes, 0) : 0;

@@ -29,6 +29,15 @@ export function listMetadata(result: ListResult): JsonObject {
   };
 }
 
+/**
+ * The same for a list of whole objects. Compat: that of custom resources always has `continue`, which clients
+ * without types read on every page.
+ */
+export function objectListMetadata(codec: ResourceCodec, result: ListResult): JsonObject {
+  const metadata = listMetadata(result);
+  return codec.itemsNameKind ? { continue: "", ...metadata } : metadata;
+}
+
 /** `{"kind":...,"apiVersion":...,"metadata":{...},"items":[`. */
 function listHead(kind: string, apiVersion: string, metadata: JsonObject): Buffer {
   return Buffer.from(
@@ -38,7 +47,7 @@ function listHead(kind: string, apiVersion: string, metadata: JsonObject): Buffe
 
 /** What precedes the items of a list in JSON. */
 export function jsonListHead(codec: ResourceCodec, result: ListResult): Buffer {
-  return listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result));
+  return listHead(codec.listKind.kind, codec.apiVersion, objectListMetadata(codec, result));
 }
 
 /** A list in JSON. */

@@ -2,7 +2,7 @@
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
 import { type JsonObject, objectJson, parseJson } from "@quorate/object";
 import { DecodingPace, type ListResult, type StoredObject } from "@quorate/registry";
-import { listMetadata } from "./list-chunks.ts";
+import { listMetadata, objectListMetadata } from "./list-chunks.ts";
 import type { MediaType } from "./media-type.ts";
 import { partialJson, type ResourceCodec } from "./resource-codec.ts";
 import type { Chunk } from "./send-chunks.ts";
@@ -28,8 +28,8 @@ export function yamlListOf(
   tableOptions: () => TableOptions,
 ): YamlList | undefined {
   const objects = result.items;
-  const metadata = listMetadata(form === "Table" ? { ...result, shardSelector: undefined } : result);
   if (form === "") {
+    const metadata = objectListMetadata(codec, result);
     const fields = { kind: codec.listKind.kind, apiVersion: codec.apiVersion, metadata };
     const unnamed = codec.itemsNameKind ? {} : { kind: undefined, apiVersion: undefined };
     return {
@@ -40,6 +40,7 @@ export function yamlListOf(
     };
   }
   if (objects.length === 0) return undefined;
+  const metadata = listMetadata(form === "Table" ? { ...result, shardSelector: undefined } : result);
   const fields = { kind: form, apiVersion: `meta.k8s.io/${metaVersion}`, metadata };
   if (form !== "Table") {
     const entryOf = (one: StoredObject) =>
