@@ -309,7 +309,9 @@ export class StoreDirectory {
         ...environment,
         decode,
         encode: (object) => versions.encode(object),
-        dryObject: (key, object) => environment.dryObject(key, inStoredOrder(versions.asStored(object))),
+        // Compat: Cluster API compares dry runs, and rolls out forever if they keep what conversion drops.
+        dryObject: async (key, object) =>
+          environment.dryObject(key, inStoredOrder(await versions.asStored(object))),
         hooks: customResourceHooks(resource, kind),
       },
       watcher,

@@ -56,13 +56,13 @@ test("a watch converts few large objects at once, and delivers all in order", as
   );
 });
 
-/** `a` of the stored v1 is `b` in v2. `requested` has the number of objects of each call. */
+/** `a` of the stored v1 is `b` in v2, trimmed. `requested` has the number of objects of each call. */
 async function openConverted(t: ExecutionContext) {
   const requested: number[] = [];
   const convert: ConvertObjects = async ({ objects, apiVersion }) => {
     requested.push(objects.length);
     const [from, to] = apiVersion.endsWith("v2") ? ["a", "b"] : ["b", "a"];
-    return objects.map((object) => ({ ...object, apiVersion, spec: { [to]: `${object.spec?.[from]}` } }));
+    return objects.map((one) => ({ ...one, apiVersion, spec: { [to]: `${one.spec?.[from]}`.trim() } }));
   };
   const webhook = { clientConfig: { url: "https://x" }, conversionReviewVersions: ["v1"] };
   const { dials } = await open(
@@ -110,6 +110,22 @@ test("a webhook converts what is stored in another version, in one call for a sh
   t.deepEqual(made.decode().spec, { b: "4" });
   t.deepEqual((await dials("v1").get("ns", "four")).decode().spec, { a: "4" });
   t.is((await reader.until(4)).length, 4);
+});
+
+test("a dry run returns what a write would: the object converted there and back", async (t) => {
+  const { dials } = await openConverted(t);
+  const store = dials("v2");
+  const held = { ...dial("v2", "x", { b: " 1" }), metadata: { name: "x", finalizers: ["example.com/hold"] } };
+  const change = (current?: KubernetesObject) => ({ ...current!, spec: { b: " 2" } });
+  for (const dryRun of [true, false]) {
+    const made = await store.create(structuredClone(held), context("ns", "", { dryRun }));
+    t.like(made.decode(), { apiVersion: "example.com/v2", spec: { b: "1" } });
+  }
+  const dry = context("ns", "", { dryRun: true });
+  const changed = await store.update("ns", "x", change, dry);
+  t.like(changed.object.decode(), { apiVersion: "example.com/v2", spec: { b: "2" } });
+  const deleted = await store.delete("ns", "x", {}, dry);
+  t.like(deleted.object.decode(), { apiVersion: "example.com/v2", spec: { b: "1" } });
 });
 
 test("a get without a resourceVersion and a deletion call the webhook each time", async (t) => {

@@ -120,7 +120,7 @@ async function writeNew(
     );
   }
   const current = await writer.readStored(key);
-  return current ? { written: false, current } : { written: true, object: dryObject(key, object) };
+  return current ? { written: false, current } : { written: true, object: await dryObject(key, object) };
 }
 
 function taken(

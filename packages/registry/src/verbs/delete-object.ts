@@ -96,7 +96,7 @@ async function attempt(
     const stored = await encode(next, current.messageSource !== undefined);
     if (current.isStoredAs(stored)) return "unchanged";
     if (context.dryRun) {
-      return { object: dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };
+      return { object: await dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };
     }
     context.requireTime?.();
     const outcome = await writeTerminating(environment, key, { next, stored }, current.revision);

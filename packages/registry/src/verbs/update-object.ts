@@ -244,7 +244,7 @@ async function write(
     const isStale = !request.context.dryRun && (await environment.isStale?.(key));
     if (!isStale) return { written: true, object };
   }
-  if (request.context.dryRun) return { written: true, object: environment.dryObject(key, next) };
+  if (request.context.dryRun) return { written: true, object: await environment.dryObject(key, next) };
   if (request.context.asProtobuf && !isMessage && environment.writer.takesProtobuf) {
     stored = await environment.encode(next, true);
   }
@@ -277,7 +277,7 @@ async function remove(
   { context }: UpdateRequest,
   { key, next, current, origin }: PreparedUpdate,
 ): Promise<WriteOutcome> {
-  if (context.dryRun) return { written: true, object: dryObject(key, next) };
+  if (context.dryRun) return { written: true, object: await dryObject(key, next) };
   const companions = await hooks.companions?.(undefined, current, context);
   context.requireTime?.();
   const outcome = await writer.remove(key, origin.object!.revision, companions);

@@ -59,7 +59,7 @@ export interface WriteEnvironment {
     context: WriteContext,
   ) => void;
   /** The object that a dry run would have written. */
-  readonly dryObject: (key: string, object: KubernetesObject) => CachedObject;
+  readonly dryObject: (key: string, object: KubernetesObject) => CachedObject | Promise<CachedObject>;
   readonly cached: (key: string) => CachedObject | undefined;
   /**
    * A stored object, decoded, in the version that the verbs work on; a fresh copy. `isSparse` says that few

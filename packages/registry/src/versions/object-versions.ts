@@ -109,15 +109,15 @@ export class ObjectVersions {
 
   /** The bytes to store of an object of this version, which is not changed. */
   encode(object: KubernetesObject): Buffer | Promise<Buffer> {
-    const kind = this.#kind();
-    if (needsWebhook(kind)) return this.convert(object, kind.storedAs).then(encodeSorted);
-    return encodeSorted(this.asStored(object));
+    const stored = this.asStored(object);
+    return stored instanceof Promise ? stored.then(encodeSorted) : encodeSorted(stored);
   }
 
-  /** As `encode` would write it; unchanged if that needs a webhook. */
-  asStored(object: KubernetesObject): KubernetesObject {
+  /** An object of this version in the storage version, as a write stores it and a dry run would. */
+  asStored(object: KubernetesObject): KubernetesObject | Promise<KubernetesObject> {
     const kind = this.#kind();
-    if (!kind.hasOtherVersions || needsWebhook(kind)) return object;
+    if (needsWebhook(kind)) return this.convert(object, kind.storedAs);
+    if (!kind.hasOtherVersions) return object;
     const stored = { ...object, apiVersion: kind.storedAs };
     kind.find(kind.storedAs)?.refit(stored as unknown as JsonObject, false);
     return stored;
