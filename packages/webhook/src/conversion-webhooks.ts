@@ -114,13 +114,13 @@ function accept(
   }
   const { labels: _labels, annotations: _annotations, ...kept } = object.metadata;
   const { labels, annotations } = metadata as JsonObject;
+  const changed: JsonObject = {};
   for (const [name, texts] of Object.entries({ labels, annotations })) {
-    if (texts !== undefined && texts !== null && !isTextMap(texts)) {
-      throw fail("metadata", `metadata.${name} must be a map of strings`);
-    }
+    if (texts === undefined || texts === null) continue;
+    if (!isTextMap(texts)) throw fail("metadata", `metadata.${name} must be a map of strings`);
+    if (Object.keys(texts).length > 0) changed[name] = texts;
   }
-  const shown = { ...kept, ...(labels && { labels }), ...(annotations && { annotations }) };
-  return { ...converted, metadata: shown } as unknown as KubernetesObject;
+  return { ...converted, metadata: { ...kept, ...changed } } as unknown as KubernetesObject;
 }
 
 function isTextMap(value: unknown): boolean {

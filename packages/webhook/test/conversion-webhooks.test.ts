@@ -53,7 +53,12 @@ test("objects come back in order, with the labels of the webhook and metadata of
     ...response,
     convertedObjects: (response.convertedObjects as JsonObject[]).map((object) => ({
       ...object,
-      metadata: { ...(object.metadata as JsonObject), labels: { c: "d" }, resourceVersion: "99" },
+      metadata: {
+        ...(object.metadata as JsonObject),
+        labels: { c: "d" },
+        annotations: {},
+        resourceVersion: "99",
+      },
     })),
   }));
   const [a, b] = await convert(hook, "a", "b");
