@@ -72,6 +72,33 @@ test("what a manager no longer says goes, though its former version is not serve
   t.deepEqual([json.spec, json.metadata.labels], [{ note: "1" }, undefined]);
 });
 
+test("a struct that its manager empties in another version stays", async (t) => {
+  const { apply } = await start(t);
+  await apply("v1", "ann", { scale: { unit: "m" } });
+  t.deepEqual((await apply("v2", "ann", { scale: {} })).json.spec, { scale: { step: 1 } });
+});
+
+test("an apply that changes only the owners adds no defaults of its version", async (t) => {
+  const { admin, apply } = await start(t);
+  const note = "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/note";
+  await admin.patch(DIALS, "json", [{ op: "add", path: `${note}/default`, value: "none" }]);
+  const shared = await apply("v1", "bob", { v1: "hers" });
+  t.deepEqual([shared.json.spec, owners(shared)], [{ v1: "hers" }, ["ann", "bob"]]);
+  t.deepEqual((await apply("v1", "bob", { scale: { step: 2 } })).json.spec.note, "none");
+});
+
+test("a manager's old version fails no apply, if it lacks a field or is removed", async (t) => {
+  const { admin, apply } = await start(t);
+  const note = "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/note";
+  await admin.patch(DIALS, "json", [{ op: "remove", path: note }]);
+  await apply("v2", "bob", { note: "1" });
+  t.deepEqual((await apply("v2", "ann", {}, { by: "ann" })).json.spec, { note: "1" });
+  await apply("v1", "ann", { v1: "hers" });
+  await admin.patch(DIALS, "json", [{ op: "remove", path: "/spec/versions/0" }]);
+  const after = await apply("v2", "bob", { note: "2" });
+  t.deepEqual([after.json.spec, owners(after)], [{ note: "2", v2: "hers" }, ["bob"]]);
+});
+
 test("an apply that is retried after a concurrent write owns no defaults, and resets no value", async (t) => {
   const { admin, apply, hook } = await start(t);
   hook.meanwhile = () => admin.patch(path("v2", "bob"), "merge", { spec: { scale: { step: 5 } } });

@@ -214,7 +214,7 @@ export interface ResourceStore {
     context: WriteContext,
   ): Promise<DeleteResult>;
   deleteCollection(list: ListOptions, options: DeleteOptions, context: WriteContext): Promise<ListResult>;
-  /** Set if a conversion webhook is used: returns a converted copy of an object of any version. */
+  /** Set if a conversion webhook is used: returns a converted, unpruned copy of an object of any version. */
   readonly convert?: (object: KubernetesObject, apiVersion: string) => Promise<KubernetesObject>;
 }
 

@@ -5,6 +5,7 @@ import {
   cloneObject,
   conflict,
   type JsonObject,
+  jsonEqual,
   type KubernetesObject,
 } from "@quorate/object";
 import type { DecodeError } from "@quorate/schema";
@@ -43,7 +44,7 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
       const live = current && codec.versioned(current);
       const { pacer } = exchange;
       const applied = await trackApply(request, live, config, writer);
-      const next = applied === live ? cloneObject(live) : completed(request, applied);
+      const next = applied === live ? cloneObject(live) : completed(request, applied, live);
       if (next.metadata.uid && current === undefined) throw noSuchObject(request, next.metadata.uid);
       bindNamespace(next, request.namespace);
       requireName(next, request.name);
@@ -60,7 +61,16 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
 }
 
 /** The merged result as a complete object, as if a client had sent it. */
-function completed({ api, kind }: ResourceRequest, applied: KubernetesObject): KubernetesObject {
+function completed(
+  { api, kind }: ResourceRequest,
+  applied: KubernetesObject,
+  live: KubernetesObject | undefined,
+): KubernetesObject {
+  const { versions } = api.schema.kindOf(kind);
+  // Compat: a change of ownership alone adds no defaults, which an object read in another version may lack.
+  if (live !== undefined && versions?.hasOtherVersions && jsonEqual(unowned(applied), unowned(live))) {
+    return applied;
+  }
   const { namespace = "", name = "" } = applied.metadata;
   const type = `${kind.group}/${kind.version}, Kind=${kind.kind}`;
   const reject = (_message: string, error: DecodeError): Error => {
@@ -70,9 +80,14 @@ function completed({ api, kind }: ResourceRequest, applied: KubernetesObject): K
     );
   };
   // Compat: kube-apiserver replaces the creationTimestamp of a custom resource before it reads it.
-  if (api.schema.kindOf(kind).versions !== undefined) delete applied.metadata.creationTimestamp;
+  if (versions !== undefined) delete applied.metadata.creationTimestamp;
   const { object } = check(api, applied as unknown as JsonObject, kind, reject, true);
   return withDefaults(api, object, kind);
+}
+
+function unowned(object: KubernetesObject): KubernetesObject {
+  const { managedFields: _managedFields, ...metadata } = object.metadata;
+  return { ...object, metadata };
 }
 
 function noSuchObject(request: ResourceRequest, uid: string): Error {

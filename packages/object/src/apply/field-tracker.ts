@@ -64,7 +64,10 @@ export class VersionedChanges {
   }
 }
 
-/** The version of an entry; undefined if it no longer exists. */
+/**
+ * The version of an entry; undefined if it no longer exists. Deviation: for a custom resource kube-apiserver
+ * then fails every apply, as it does if that version's schema lacks a field of the object.
+ */
 export function versionOf(entry: OwnedFields, version: MergeVersion): MergeVersion | undefined {
   const { apiVersion } = entry;
   return apiVersion === version.apiVersion ? version : version.other(apiVersion!);

@@ -14,7 +14,10 @@ export interface IgnoredFields {
   get(name: string): IgnoredFields | true | undefined;
 }
 
-/** The fields that an applied configuration names; undefined where there are none. Throws ItemError. */
+/**
+ * The fields that an applied configuration names, an undeclared one as a leaf; undefined where there are
+ * none. Throws ItemError.
+ */
 export function appliedFields(
   config: JsonObject,
   type: MergeType,
@@ -69,9 +72,10 @@ function fieldsOfMap(
     if (value === undefined || ignoredHere === true) continue;
     const named = map.field(name);
     const type = named ?? map.element;
-    if (type === undefined) continue;
     let node: FieldSet | undefined;
-    if (ignoredHere !== undefined && isObject(value) && type.map !== undefined) {
+    // Safety: a field that only another version declares keeps its struct from being pruned as empty.
+    if (type === undefined) node = isWhole ? undefined : LEAF;
+    else if (ignoredHere !== undefined && isObject(value) && type.map !== undefined) {
       node = fieldsOfMap(value, type.map, isWhole, false, ignoredHere);
     } else node = fieldsOf(value, type, isWhole, isWhole || named === undefined || isNothing(value));
     if (node === undefined) continue;

@@ -25,6 +25,12 @@ function encodeSorted(object: KubernetesObject): Buffer {
   return encodeStored(inStoredOrder(object));
 }
 
+/** Prunes an object in place, by the schema of its own version. */
+function pruned(kind: KindVersions, object: KubernetesObject): KubernetesObject {
+  kind.find(object.apiVersion)?.refit(object as unknown as JsonObject, false);
+  return object;
+}
+
 function needsWebhook({ storedAs, apiVersion, webhook }: KindVersions): boolean {
   return storedAs !== apiVersion && webhook !== undefined;
 }
@@ -116,11 +122,8 @@ export class ObjectVersions {
   /** An object of this version in the storage version, as a write stores it and a dry run would. */
   asStored(object: KubernetesObject): KubernetesObject | Promise<KubernetesObject> {
     const kind = this.#kind();
-    if (needsWebhook(kind)) return this.convert(object, kind.storedAs);
-    if (!kind.hasOtherVersions) return object;
-    const stored = { ...object, apiVersion: kind.storedAs };
-    kind.find(kind.storedAs)?.refit(stored as unknown as JsonObject, false);
-    return stored;
+    if (needsWebhook(kind)) return this.convert(object, kind.storedAs).then((one) => pruned(kind, one));
+    return kind.hasOtherVersions ? pruned(kind, { ...object, apiVersion: kind.storedAs }) : object;
   }
 
   /** Records that an object just written in this version needs no conversion. */
@@ -131,11 +134,9 @@ export class ObjectVersions {
     return this.one(object);
   }
 
-  /** Converts an object through the webhook, and prunes the fields unknown to the target version. */
+  /** Converts an object through the webhook, without pruning: in an apply, a null holds a field's place. */
   async convert(object: KubernetesObject, apiVersion: string): Promise<KubernetesObject> {
-    const kind = this.#kind();
-    const [converted] = await this.#converted([object], kind, apiVersion);
-    kind.find(apiVersion)?.refit(converted as unknown as JsonObject, false);
+    const [converted] = await this.#converted([object], this.#kind(), apiVersion);
     return converted!;
   }
 
