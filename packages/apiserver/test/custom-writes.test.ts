@@ -75,3 +75,10 @@ test("replicas that the schema does not have are pruned, with a warning", async 
   t.regex(String(headers.warning), /\.spec\.replicas is not in the schema/);
   t.deepEqual((await admin.get(`${DIALS}/a`)).json.spec, {});
 });
+
+test("the 415 of a strategic merge patch names the types that a custom resource takes", async (t) => {
+  const { admin } = await start(t);
+  const { status, json } = await admin.patch(`${DIALS}/a`, "strategic-merge", {});
+  const types = "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
+  t.deepEqual([status, json.message.split("include: ")[1], json.details], [415, types, undefined]);
+});

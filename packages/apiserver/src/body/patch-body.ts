@@ -27,6 +27,7 @@ import {
   parseSentJson,
   StatusError,
   stringIn,
+  unsupportedMediaType,
   unsupportedPatchType,
 } from "@quorate/object";
 import { apiVersionOf } from "@quorate/schema";
@@ -53,8 +54,10 @@ const PATCH_TYPES: Readonly<Record<string, PatchType | "apply">> = lookupTable({
 /** The patch type of a Content-Type; `takesStrategic` is false for custom resources. Throws a 415. */
 export function patchTypeOf(contentType: string | undefined, takesStrategic: boolean): PatchType | "apply" {
   const type = PATCH_TYPES[mediaName(contentType)];
-  if (type === undefined || (type === "strategic" && !takesStrategic)) throw unsupportedPatchType();
-  return type;
+  if (type !== undefined && (type !== "strategic" || takesStrategic)) return type;
+  // Compat: kube-apiserver has no routes for custom resources, so their handler names the types.
+  if (takesStrategic) throw unsupportedPatchType();
+  throw unsupportedMediaType(Object.keys(PATCH_TYPES).filter((name) => PATCH_TYPES[name] !== "strategic"));
 }
 
 /** Parsed once, applied on every attempt of a write. */
