@@ -33,7 +33,10 @@ test("scale reads and writes the replicas and nothing else", async (t) => {
   );
   const foreign = await admin.put(path, { ...read.json, metadata: { name: "scaled", uid: "other" } });
   t.regex(foreign.json.message, /StorageError: invalid object, Code: 4, .*UID in precondition: other/);
-  const patched = await admin.patch(path, "merge", { spec: { replicas: 7 } });
+  const other = await admin.patch(path, "merge", { metadata: { uid: "other", resourceVersion: "1" } });
+  t.deepEqual([other.status, other.json.details.kind], [409, "deployments/scale"]);
+  const unconditional = { metadata: { resourceVersion: "0" }, spec: { replicas: 7 } };
+  const patched = await admin.patch(path, "merge", unconditional);
   t.is(patched.json.spec.replicas, 7);
   const { json } = await admin.get(`${DEPLOYMENTS}/scaled`);
   t.is(json.spec.replicas, 7);

@@ -138,12 +138,15 @@ function setOwnership(object: KubernetesObject, scale: KubernetesObject, path: r
 
 function validateScale(request: ResourceRequest, scale: KubernetesObject, before: KubernetesObject): void {
   const { resourceVersion, uid } = scale.metadata;
-  if (resourceVersion && resourceVersion !== before.metadata.resourceVersion) {
-    throw conflict(request.ref, request.name);
-  }
   if (uid && uid !== before.metadata.uid) {
     const why = `UID in precondition: ${uid}, UID in object meta: ${before.metadata.uid}`;
-    throw conflict(request.ref, request.name, `Precondition failed: ${why}`);
+    const scaleRef = { ...request.ref, resource: `${request.ref.resource}/scale` };
+    throw conflict(scaleRef, request.name, `Precondition failed: ${why}`);
+  }
+  // Compat: "0" is no precondition for the built-in kinds, which allow unconditional updates.
+  const isUnconditional = !resourceVersion || (resourceVersion === "0" && !request.resource.customKind);
+  if (!isUnconditional && resourceVersion !== before.metadata.resourceVersion) {
+    throw conflict(request.ref, request.name);
   }
   const replicas = numberIn(scale.spec, "replicas");
   // Custom resources get this error from their own validation, which names their CRD's specReplicasPath.
