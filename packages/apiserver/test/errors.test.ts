@@ -186,6 +186,7 @@ test("who may not is told who he is and what he wanted", async (t) => {
   const bob = new ApiClient(started.server.url, started.ca, await started.issue("O=devs, CN=bob"));
   const answer = await bob.get(`${CONFIG_MAPS}/x`);
   isFailure(t, answer, 403, "Forbidden");
+  t.is(answer.headers["x-content-type-options"], "nosniff");
   const what = 'User "bob" cannot get resource "configmaps" in API group "" in the namespace "default"';
   t.is(answer.json.message, `configmaps "x" is forbidden: ${what}`);
   t.is((await bob.get("/apis")).status, 200);
@@ -204,6 +205,7 @@ test("who may acts as another, and nobody else does", async (t) => {
   const bob = new ApiClient(started.server.url, started.ca, await started.issue("CN=bob"));
   const refused = await bob.get("/version", { "impersonate-user": "admin" });
   isFailure(t, refused, 403, "Forbidden");
+  t.is(refused.headers["x-content-type-options"], "nosniff");
   const what = 'User "bob" cannot impersonate-on:user-info:get path "/version"';
   t.is(refused.json.message, `forbidden: ${what}`);
   bob.close();

@@ -27,6 +27,7 @@ export class AuthorizationFilter implements Filter {
 function require(exchange: Exchange, result: AuthorizationResult): void {
   const { audit } = exchange;
   const { decision, evaluationError } = result;
+  if (decision !== "allow") exchange.addHeaders({ "x-content-type-options": "nosniff" });
   if (decision !== "allow" && evaluationError !== undefined) {
     audit?.annotate("authorization.k8s.io/reason", "internal error");
     throw internalError(evaluationError);

@@ -21,7 +21,11 @@ export class ImpersonationFilter implements Filter {
   }
 
   apply(exchange: Exchange): void | Promise<void> {
-    if (impersonates(exchange.headers)) return this.#impersonate(exchange);
+    if (!impersonates(exchange.headers)) return;
+    return this.#impersonate(exchange).catch((error: unknown) => {
+      exchange.addHeaders({ "x-content-type-options": "nosniff" });
+      throw error;
+    });
   }
 
   async #impersonate(exchange: Exchange): Promise<void> {
