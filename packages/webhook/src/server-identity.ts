@@ -1,5 +1,5 @@
 /** Checks a server's name as Go does: against the subject alternative names, never the common name. */
-import { isIP } from "node:net";
+import { isIP, SocketAddress } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 
 /** Bound: the names that an error lists. */
@@ -23,7 +23,7 @@ function mismatch(host: string, { subject, subjectaltname = "" }: PeerCertificat
   const type = isAddress ? "IP Address:" : "DNS:";
   const names = subjectaltname
     .split(", ")
-    .flatMap((one) => (one.startsWith(type) ? one.slice(type.length) : []));
+    .flatMap((one) => (one.startsWith(type) ? shortForm(one.slice(type.length)) : []));
   if (names.length >= NAMES_SHOWN_MAX) {
     const what = isAddress ? "IP SANs" : "names";
     return `certificate is valid for ${names.length} ${what}, but none matched ${host}`;
@@ -32,4 +32,9 @@ function mismatch(host: string, { subject, subjectaltname = "" }: PeerCertificat
   return isAddress
     ? `cannot validate certificate for ${host} because it doesn't contain any IP SANs`
     : `certificate is not valid for any names, but wanted to match ${host}`;
+}
+
+/** OpenSSL writes every group of an IPv6 address, in upper case. */
+function shortForm(name: string): string {
+  return isIP(name) === 6 ? new SocketAddress({ address: name, family: "ipv6" }).address : name;
 }

@@ -113,6 +113,7 @@ test("a certificate for other names is refused with Go's message", (t) => {
   t.is(check("b.svc", names), undefined);
   t.is(check("c.svc", names), "certificate is valid for a.svc, b.svc, not c.svc");
   t.is(check("10.0.0.2", names), "certificate is valid for 10.0.0.1, not 10.0.0.2");
+  t.regex(check("10.0.0.2", "IP Address:FD00:0:0:0:0:0:0:1")!, /valid for fd00::1, not/);
   t.regex(check("10.0.0.2", "DNS:a.svc")!, /^cannot validate certificate for 10.0.0.2 .* any IP SANs$/);
   t.regex(check("c.svc", "IP Address:10.0.0.1")!, /^certificate is not valid for any names, .* c.svc$/);
 });
