@@ -38,17 +38,19 @@ export function itemFinder(
   return (item) => (isObject(item) ? byKeys.get(canonicalJson(keysOf(item, keys))) : undefined);
 }
 
-/** Whether an update left a value unchanged; items of a map list may have been reordered. */
+/**
+ * Whether an update left a value unchanged; items of a map list may have been reordered. Compat: an object
+ * with a field that has no schema counts as changed, and so the root always does, for its metadata.
+ */
 export function isUnchanged(node: SchemaNode | undefined, value?: JsonValue, old?: JsonValue): boolean {
-  if (!node?.hasKeyedLists) return jsonEqual(value, old);
+  if (node === undefined) return false;
   if (isObject(value) && isObject(old)) {
     const keys = Object.keys(value);
     const isKept = (key: string) =>
       isUnchanged(node.properties?.get(key) ?? node.additional, value[key], ownField(old, key));
     return keys.length === Object.keys(old).length && keys.every(isKept);
   }
-  if (jsonEqual(value, old)) return true;
-  if (node.listType !== "map" || !Array.isArray(value) || !Array.isArray(old)) return false;
+  if (node.listType !== "map" || !Array.isArray(value) || !Array.isArray(old)) return jsonEqual(value, old);
   const find = itemFinder(old, node.listMapKeys);
   return value.length === old.length && value.every((item) => isUnchanged(node.items, item, find(item)));
 }

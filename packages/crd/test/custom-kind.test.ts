@@ -114,6 +114,15 @@ test("an update may leave alone what was wrong before, told apart by the keys of
   ]);
 });
 
+test("the root, and an object with fields that have no schema, never count as unchanged", (t) => {
+  const wanting = { required: ["size"], "x-kubernetes-preserve-unknown-fields": true };
+  const kind = kindOf(widgets(object({ known: { type: "integer" } }, wanting)));
+  t.deepEqual(updateErrors(kind, { known: 1 }, { known: 1 }), []);
+  t.deepEqual(updateErrors(kind, { other: 1 }, { other: 1 }), ["spec.size: Required value"]);
+  const strict = kindOf(widgets(object({}), {}, { required: ["status"] }));
+  t.deepEqual(updateErrors(strict, {}, {}), ["status: Required value"]);
+});
+
 test("rules see the old value, choose their words, and wait until the shape is right", (t) => {
   const rules = [
     {
