@@ -6,6 +6,7 @@ import {
   type JsonObject,
   type KubernetesObject,
   type MergeType,
+  objectIn,
   type PatchSchema,
   setOwn,
 } from "@quorate/object";
@@ -183,7 +184,7 @@ export class CustomKind implements Kind, KindVersions {
 
   refit(object: JsonObject, fillsDefaults: boolean): boolean {
     this.#readStored ??= storedMetadataReader(this.crd.schema);
-    const isMended = fillsDefaults && this.#readStored(object, "").length > 0;
+    const isMended = fillsDefaults && mendMetadata(object, this.#readStored);
     const { kind, apiVersion, metadata, ...rest } = object;
     const reader = new ValueReader(this.#readStored, { keepsAll: this.crd.preservesUnknown });
     reader.root(rest, this.node);
@@ -242,6 +243,15 @@ export class CustomKind implements Kind, KindVersions {
       scale: subresources?.scale,
     };
   }
+}
+
+/** Returns whether it changed anything. Compat: an old etcd can hold objects without a generation. */
+function mendMetadata(object: JsonObject, readStored: ReadMetadata): boolean {
+  const hasDropped = readStored(object, "").length > 0;
+  const metadata = objectIn(object, "metadata");
+  if (metadata.generation) return hasDropped;
+  object.metadata = { ...metadata, generation: 1 };
+  return true;
 }
 
 function schemaOf(version: JsonObject | undefined): SchemaProps | undefined {

@@ -265,7 +265,7 @@ test("a legacy CRD keeps unknown fields at every depth", (t) => {
   const kind = kindOf(crd);
   const spec = { known: { a: 1 }, b: 2 };
   t.deepEqual(kind.check(widget(structuredClone(spec))).object.spec, spec);
-  t.false(kind.versions!.refit(widget(spec), true));
+  t.false(kind.versions!.refit(widget(spec, { metadata: { generation: 2 } }), true));
 });
 
 test("names that JavaScript's objects inherit are fields like any other", (t) => {
@@ -280,11 +280,11 @@ test("names that JavaScript's objects inherit are fields like any other", (t) =>
   t.false("leaked" in {});
 });
 
-test("stored metadata of a wrong type is dropped, also of objects inside", (t) => {
+test("stored metadata of a wrong type is dropped, also of objects inside; a generation is added", (t) => {
   const kind = kindOf(widgets(object({}, { "x-kubernetes-embedded-resource": true })));
   const stored = widget({ metadata: { name: "b", odd: 1 } }, { metadata: { name: "a", labels: { n: 1 } } });
   t.true(kind.versions!.refit(stored, true));
-  t.deepEqual([stored.metadata, stored.spec], [{ name: "a" }, { metadata: { name: "b" } }]);
+  t.deepEqual([stored.metadata, stored.spec], [{ name: "a", generation: 1 }, { metadata: { name: "b" } }]);
   t.false(kind.versions!.refit(stored, true));
 });
 
