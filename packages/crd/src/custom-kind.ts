@@ -28,6 +28,7 @@ import { CustomStrategy } from "./custom-strategy.ts";
 import { describeDefaults } from "./describe-defaults.ts";
 import { fillDefaults } from "./fill-defaults.ts";
 import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
+import { pruneDefaults } from "./prune-defaults.ts";
 import { prunesMore } from "./prunes-more.ts";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
 import { SchemaNode } from "./schema-node.ts";
@@ -235,13 +236,21 @@ export class CustomKind implements Kind, KindVersions {
   #read(): VersionPlan {
     const version = this.crd.readVersion(this.version) ?? {};
     const schema = schemaOf(version);
-    const keepsAll = this.crd.preservesUnknown || schema === undefined;
     const subresources = version.subresources as { scale?: ScaleProps } | undefined;
     return {
-      node: new SchemaNode(keepsAll ? { ...schema, ...KEEPS_ALL } : schema, this.crd.schema.gates),
+      node: this.#compile(schema),
       printer: customPrinter(version.additionalPrinterColumns as unknown as ColumnProps[] | undefined),
       scale: subresources?.scale,
     };
+  }
+
+  #compile(schema: SchemaProps | undefined): SchemaNode {
+    const { preservesUnknown, schema: registry } = this.crd;
+    const { gates } = registry;
+    if (preservesUnknown || schema === undefined) return new SchemaNode({ ...schema, ...KEEPS_ALL }, gates);
+    const node = new SchemaNode(schema, gates);
+    if (!node.hasEmbedded || !node.hasDefaults) return node;
+    return new SchemaNode(pruneDefaults(schema, node, storedMetadataReader(registry)), gates);
   }
 }
 

@@ -51,6 +51,21 @@ test("defaults come from the outside in, and only where nothing is", (t) => {
   t.deepEqual(read.spec, { list: [{ on: true }, { on: false }], outer: { inner: 1 } });
 });
 
+test("defaults bring no unknown fields into the metadata of an embedded resource", (t) => {
+  const embedded = { "x-kubernetes-embedded-resource": true };
+  const odd = { name: "a", odd: "x" };
+  const fields = object({ name: { type: "string", default: "a" }, odd: { type: "string", default: "x" } });
+  const spec = object({
+    fields: object({ metadata: fields }, embedded),
+    list: { type: "array", items: object({ metadata: { type: "object", default: odd } }, embedded) },
+    around: object({ inner: object({}, embedded) }, { default: { inner: { metadata: odd } } }),
+  });
+  const made = widget({ fields: { metadata: {} }, list: [{}] });
+  kindOf(widgets(spec)).applyDefaults(made, CONTEXT);
+  const pruned = { metadata: { name: "a" } };
+  t.deepEqual(made.spec, { fields: pruned, list: [pruned], around: { inner: pruned } });
+});
+
 test("field errors name the field, the value and what is wrong, as kube-apiserver does", (t) => {
   const spec = object(
     {
