@@ -19,20 +19,21 @@ export function validateEmbedded(
   node: SchemaNode | undefined,
   value: JsonValue | undefined,
   path = "",
+  validate = validateTypeAndMetadata,
 ): FieldError[] {
   if (!node?.hasEmbedded || typeof value !== "object" || value === null) return [];
   if (Array.isArray(value)) {
     const found: FieldError[] = [];
     for (const [i, item] of value.entries()) {
-      addErrors(found, validateEmbedded(node.items, item, `${path}[${i}]`));
+      addErrors(found, validateEmbedded(node.items, item, `${path}[${i}]`, validate));
     }
     return found;
   }
-  const errors = node.isEmbedded ? validateTypeAndMetadata(value, path) : [];
+  const errors = node.isEmbedded ? validate(value, path) : [];
   for (const key in value) {
     const property = node.properties?.get(key);
     const name = property === undefined ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`;
-    addErrors(errors, validateEmbedded(property ?? node.additional, value[key], name));
+    addErrors(errors, validateEmbedded(property ?? node.additional, value[key], name, validate));
   }
   return errors;
 }
@@ -43,14 +44,15 @@ export function validateTypeAndMetadata(
   path: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const versionField = `${path}.apiVersion`;
+  const prefix = path === "" ? "" : `${path}.`;
+  const versionField = `${prefix}apiVersion`;
   if (apiVersion === undefined) errors.push(required(versionField));
   else if (typeof apiVersion !== "string") errors.push(invalid(versionField, apiVersion, "must be a string"));
   else if (apiVersion === "") errors.push(invalid(versionField, "", "must not be empty"));
   else if (parseApiVersion(apiVersion) === undefined) {
     errors.push(invalid(versionField, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
   }
-  const kindField = `${path}.kind`;
+  const kindField = `${prefix}kind`;
   if (kind === undefined) errors.push(required(kindField));
   else if (typeof kind !== "string") errors.push(invalid(kindField, kind, "must be a string"));
   else if (kind === "") errors.push(invalid(kindField, "", "must not be empty"));
@@ -61,5 +63,5 @@ export function validateTypeAndMetadata(
   if (typeof metadata !== "object" || metadata === null) return errors;
   const named = { name: "fakename", ...metadata } as ObjectMeta;
   const found = validateMetadata(named, Boolean(named.namespace), pathSegmentName);
-  return errors.concat(found.map((error) => ({ ...error, field: `${path}.${error.field}` })));
+  return errors.concat(found.map((error) => ({ ...error, field: prefix + error.field })));
 }

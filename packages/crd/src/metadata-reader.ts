@@ -24,7 +24,7 @@ function check(type: TypeTable, value: JsonValue, resolve: (ref: string) => Type
 }
 
 /** Reads metadata in place; throws DecodeError at a value of a wrong type. */
-export function metadataReader(schema: SchemaRegistry): ReadMetadata {
+export function metadataReader(schema: Pick<SchemaRegistry, "resolve">): ReadMetadata {
   const resolve = (ref: string) => schema.resolve(ref);
   const type = resolve(OBJECT_META);
   return (object: JsonObject, path: string) => {

@@ -12,7 +12,8 @@ import type { SchemaNode } from "./schema-node.ts";
  */
 export type ReadMetadata = (object: JsonObject, path: string) => readonly string[];
 
-const TYPE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
+/** The fields that every resource has, whatever its schema says. */
+export const TYPE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
 
 /** One pass over an object of a custom resource. */
 export class ValueReader {

@@ -114,6 +114,26 @@ test("the default of an embedded object's metadata needs no schema of its fields
   t.deepEqual(errorsOf(widgets({ type: "object", "x-kubernetes-embedded-resource": true, properties })), []);
 });
 
+test("a default must leave an embedded object's kind and metadata valid", (t) => {
+  const errorOf = (more: JsonObject) => {
+    const embedded = { "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true };
+    return errorsOf(widgets({ type: "object", ...embedded, ...more })).join();
+  };
+  t.regex(
+    errorOf({ properties: { kind: { type: "string", default: "" } } }),
+    /valid metadata: kind: Invalid/,
+  );
+  const finalizers = { type: "array", items: { type: "string", default: "a b" } };
+  t.regex(
+    errorOf({ properties: { metadata: { type: "object", properties: { finalizers } } } }),
+    /items\.default: Invalid value: "a b": must result in valid metadata: metadata\.finalizers/,
+  );
+  t.regex(
+    errorOf({ default: { apiVersion: "v1", kind: "A", metadata: { name: 5 } } }),
+    /default\.metadata: Invalid value: \{"name":5\}: json: cannot unmarshal number/,
+  );
+});
+
 test("`$schema` is rejected, and spares a schema no other rule", (t) => {
   const $schema = "http://json-schema.org/draft-04/schema#";
   t.regex(errorsOf(widgets({}, {}, { $schema })).join(), /'schema' is not supported/);
