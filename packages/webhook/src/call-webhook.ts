@@ -6,7 +6,7 @@ import { goQuote, isObject, parseJson, stringIn } from "@quorate/object";
 import type { HttpResponse } from "./http/response-reader.ts";
 import { TransportError } from "./http/transport-error.ts";
 import { withRetryAfter } from "./retry-after.ts";
-import type { WebhookClient } from "./webhook-client.ts";
+import type { ExchangeOptions, WebhookClient } from "./webhook-client.ts";
 
 /** A webhook call without a usable response. */
 export class WebhookCallError extends Error {
@@ -22,7 +22,7 @@ export class WebhookCallError extends Error {
   }
 }
 
-/** Bound: the size of a response. A patch of the largest object fits several times. */
+/** Bound: the default size limit of a response. A patch of the largest object fits several times. */
 const RESPONSE_BYTES_MAX = 16 << 20;
 const SHOWN_BYTES_MAX = 2048;
 const NO_RESPONSE = 503;
@@ -42,17 +42,19 @@ const TEXTS: Readonly<Record<number, string>> = {
     "but may still be processing the request",
 };
 
+type CallOptions = Pick<ExchangeOptions, "traceparent" | "responseBytesMax">;
+
 /** The response body. Rejects with a WebhookCallError; never takes longer than `timeoutMs`. */
 export async function callWebhook(
   client: WebhookClient,
   body: string,
   timeoutMs: number,
-  traceparent?: string,
+  { traceparent, responseBytesMax = RESPONSE_BYTES_MAX }: CallOptions = {},
 ): Promise<string> {
   const query = `timeout=${Math.ceil(timeoutMs / 1000)}s`;
   const path = `${client.path}${client.path.includes("?") ? "&" : "?"}${query}`;
   const response = await withRetryAfter(timeoutMs, (timeoutMs) =>
-    client.exchange(body, { path, timeoutMs, traceparent, responseBytesMax: RESPONSE_BYTES_MAX }),
+    client.exchange(body, { path, timeoutMs, traceparent, responseBytesMax }),
   ).catch((error: Error) => {
     throw failed(client, path, error);
   });

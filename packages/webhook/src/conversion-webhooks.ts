@@ -11,11 +11,13 @@ import {
   type KubernetesObject,
   objectIn,
   objectJson,
+  parseSentJson,
   type StatusError,
   stringIn,
   unclassified,
 } from "@quorate/object";
 import type { ConversionRequest } from "@quorate/registry";
+import { callWebhook } from "./call-webhook.ts";
 import type { ConfiguredWebhooks } from "./client-config.ts";
 
 const TIMEOUT_MS = 30_000;
@@ -59,9 +61,9 @@ async function ask(
   });
   let review: unknown;
   try {
-    const client = await webhooks.clientOf(webhook.clientConfig);
+    const client = await webhooks.clientOf(webhook.clientConfig, `?timeout=${TIMEOUT_MS / 1000}s`);
     const responseBytesMax = Buffer.byteLength(body) * RESPONSE_GROWTH + RESPONSE_SLACK_BYTES;
-    review = await client.post(body, TIMEOUT_MS, responseBytesMax);
+    review = parseReview(await callWebhook(client, body, TIMEOUT_MS, { responseBytesMax }));
   } catch (error) {
     throw unclassified(`${about} failed: ${messageOf(error)}`);
   }
@@ -69,6 +71,14 @@ async function ask(
   if (why !== undefined) throw unclassified(`${about} failed: ${why}`);
   const { convertedObjects } = objectIn(review, "response");
   return Array.isArray(convertedObjects) ? convertedObjects : [];
+}
+
+function parseReview(text: string): unknown {
+  try {
+    return parseSentJson(text);
+  } catch (error) {
+    throw new Error("the response is not JSON", { cause: error });
+  }
 }
 
 function checkReview(review: unknown, version: string, uid: string): string | undefined {

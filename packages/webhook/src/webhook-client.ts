@@ -111,13 +111,11 @@ export class WebhookClient {
    * that names the URL on a timeout, an error status (`status` and `retryAfter` in the details), or a body
    * that is not JSON.
    */
-  async post(body: string, timeoutMs: number, responseBytesMax = RESPONSE_BYTES_MAX): Promise<unknown> {
+  async post(body: string, timeoutMs: number): Promise<unknown> {
     const { url } = this.#endpoint;
     let response: HttpResponse;
     try {
-      response = await withRetryAfter(timeoutMs, (timeoutMs) =>
-        this.exchange(body, { timeoutMs, responseBytesMax }),
-      );
+      response = await withRetryAfter(timeoutMs, (timeoutMs) => this.exchange(body, { timeoutMs }));
     } catch (error) {
       throw new CodedError("WEBHOOK_FAILED", `Post "${url}": ${(error as Error).message}`, { cause: error });
     }

@@ -91,6 +91,16 @@ test("what a webhook does wrong is said in the response to the client", async (t
   }
 });
 
+test("the call has a timeout in its query, and an error status has client-go's message", async (t) => {
+  const server = createServer((request, response) => response.writeHead(500).end(request.url));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => server.close());
+  const clientConfig = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/a` };
+  await t.throwsAsync(convert({ clientConfig, conversionReviewVersions: ["v1"] }, "a"), {
+    message: /failed: an error on the server \("\/a\?timeout=30s"\) has prevented/,
+  });
+});
+
 test("a service that is not there is named", async (t) => {
   const clientConfig = { service: { namespace: "system", name: "hooks" } };
   const error = await t.throwsAsync(convert({ clientConfig, conversionReviewVersions: ["v1"] }, "a"));

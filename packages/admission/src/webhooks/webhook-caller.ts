@@ -154,7 +154,7 @@ export class WebhookCaller {
       calls = new PQueue({ concurrency: CALLS_MAX });
       this.#calls.set(client, calls);
     }
-    const reviewInput = () => callWebhook(client, body, endsAt - performance.now(), traceparent);
+    const reviewInput = () => callWebhook(client, body, endsAt - performance.now(), { traceparent });
     if (calls.pending < CALLS_MAX) return calls.add(reviewInput);
     const signal = AbortSignal.timeout(Math.ceil(timeoutMs));
     try {
