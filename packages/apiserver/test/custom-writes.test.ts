@@ -42,6 +42,14 @@ test("an empty list of managed fields keeps them, an empty entry forgets them", 
   t.deepEqual([reset.status, owners(reset)], [200, undefined]);
 });
 
+test("the 404 of a subresource that the CRD lacks names the object", async (t) => {
+  const { admin } = await start(t);
+  t.like((await admin.patch(`${DIALS}/a/status`, "merge", {})).json, {
+    message: 'dials.example.com "a" not found',
+    details: { name: "a", group: "example.com", kind: "dials" },
+  });
+});
+
 test("the last page of custom resources has an empty continue token, unlike their Table", async (t) => {
   const { admin } = await start(t);
   const token = async (path: string, headers?: Json) =>

@@ -11,7 +11,7 @@
  * Safety: a request is served only if every segment of its path has a place in this table. So the namespace,
  * name, subresource and verb that were authorized are the ones that the handler works on.
  */
-import { badRequest, methodNotAllowed, resourceNotFound } from "@quorate/object";
+import { badRequest, methodNotAllowed, notFound, resourceNotFound } from "@quorate/object";
 import type { ResourceTable, SubresourceTable } from "@quorate/schema";
 import type { RequestInfo } from "../request/request-info.ts";
 import { findHandler, type VerbHandler } from "./verb-table.ts";
@@ -74,7 +74,9 @@ function legacyWatchRoute(resource: ResourceTable, info: RequestInfo, method: st
 
 function subresourceRoute(resource: ResourceTable, info: RequestInfo, method: string): Route {
   const subresource = resource.subresources.find(({ name }) => name === info.subresource);
-  if (subresource === undefined) throw resourceNotFound();
+  if (subresource === undefined) {
+    throw resource.customKind === undefined ? resourceNotFound() : notFound(resource, info.name);
+  }
   const isForwarded = subresource.name === PROXY && (method === "HEAD" || method === "OPTIONS");
   const verb = isForwarded ? "get" : SUBRESOURCE_VERBS.get(method);
   const route = verb === undefined ? undefined : findRoute(resource, subresource, verb);
