@@ -27,7 +27,12 @@ import { customScale, type ScaleProps } from "./custom-scale.ts";
 import { CustomStrategy } from "./custom-strategy.ts";
 import { describeDefaults } from "./describe-defaults.ts";
 import { fillDefaults } from "./fill-defaults.ts";
-import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
+import {
+  defaultMetadataReader,
+  metadataMergeType,
+  metadataReader,
+  storedMetadataReader,
+} from "./metadata-reader.ts";
 import { pruneDefaults } from "./prune-defaults.ts";
 import { prunesMore } from "./prunes-more.ts";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
@@ -250,7 +255,7 @@ export class CustomKind implements Kind, KindVersions {
     if (preservesUnknown || schema === undefined) return new SchemaNode({ ...schema, ...KEEPS_ALL }, gates);
     const node = new SchemaNode(schema, gates);
     if (!node.hasEmbedded || !node.hasDefaults) return node;
-    return new SchemaNode(pruneDefaults(schema, node, storedMetadataReader(registry)), gates);
+    return new SchemaNode(pruneDefaults(schema, node, defaultMetadataReader(registry)), gates);
   }
 }
 

@@ -72,6 +72,17 @@ export function storedMetadataReader(schema: SchemaRegistry): ReadMetadata {
   };
 }
 
+/** Reads the metadata in a schema's default in place: as stored metadata, and then as a request's. */
+export function defaultMetadataReader(schema: SchemaRegistry): ReadMetadata {
+  const [readStored, read] = [storedMetadataReader(schema), metadataReader(schema)];
+  return (object, path) => {
+    if (object.metadata === undefined) return [];
+    const dropped = readStored(object, path);
+    read(object, "");
+    return dropped;
+  };
+}
+
 /** How the metadata of every object is merged. */
 export function metadataMergeType(schema: SchemaRegistry): MergeType {
   const resolve = (ref: string) => schema.resolve(ref);

@@ -1,6 +1,7 @@
 /**
  * Reads a schema's defaults as the same values would be read in a request. CRD validation rejects unknown
- * fields in a default, except in the metadata of an embedded resource: those are dropped here.
+ * fields in a default, except in the metadata of an embedded resource: those are dropped here, as are its
+ * empty values.
  */
 import { isObject, type JsonObject, type JsonValue, ownField } from "@quorate/object";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";

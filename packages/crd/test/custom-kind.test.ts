@@ -51,6 +51,14 @@ test("defaults come from the outside in, and only where nothing is", (t) => {
   t.deepEqual(read.spec, { list: [{ on: true }, { on: false }], outer: { inner: 1 } });
 });
 
+test("the metadata in a default is decoded as that of a request is", (t) => {
+  const metadata = { name: "", creationTimestamp: null, finalizers: [], labels: { a: null } };
+  const embedded = { "x-kubernetes-embedded-resource": true, default: { metadata } };
+  const made = widget({});
+  kindOf(widgets(object({ inner: object({}, embedded) }))).applyDefaults(made, CONTEXT);
+  t.deepEqual(made.spec, { inner: { metadata: { labels: { a: "" } } } });
+});
+
 test("defaults bring no unknown fields into the metadata of an embedded resource", (t) => {
   const embedded = { "x-kubernetes-embedded-resource": true };
   const odd = { name: "a", odd: "x" };
