@@ -2,6 +2,8 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { Agent, request as httpsRequest, type RequestOptions } from "node:https";
 import { connect } from "node:net";
+import { text as readText } from "node:stream/consumers";
+import { connect as connectTls } from "node:tls";
 import type { Json } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
 import type { TestServer } from "./support/test-server.ts";
@@ -140,4 +142,18 @@ test("headers are read as UTF-8, over either protocol", async (t) => {
     (await admin.request("POST", path, "{}", headers)).json,
   ];
   for (const { status } of answers) t.is(status.userInfo.username, "müller 🚀");
+});
+
+test("a request in several TLS records is served while large responses wait for their client", async (t) => {
+  const { started } = t.context;
+  const { ca, admin, server } = started;
+  await textOf(await send(started, "POST", CONFIG_MAPS, configMap("large", { a: "x".repeat(900_000) })));
+  const socket = connectTls({ ca, ...admin, host: "127.0.0.1", port: Number(new URL(server.url).port) });
+  socket.write(`GET ${CONFIG_MAPS}/large HTTP/1.1\r\nHost: a\r\n\r\n`.repeat(12));
+  await once(socket, "readable");
+  const body = JSON.stringify(configMap("late", { a: "x".repeat(20_000) }));
+  const headers = "Host: a\r\nConnection: close\r\nContent-Type: application/json";
+  socket.write(`POST ${CONFIG_MAPS} HTTP/1.1\r\n${headers}\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+  const statuses = [...(await readText(socket)).matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, code]) => code);
+  t.deepEqual(statuses, [...Array(12).fill("200"), "201"]);
 });

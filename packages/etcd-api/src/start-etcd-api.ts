@@ -6,7 +6,14 @@
 import type { Server as HttpServer, IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { ETCD_DEFAULTS } from "@quorate/base";
-import { discardRestOfBody, isEnding, nodeHttp, noteHttp1Request, rejectClient } from "@quorate/http2";
+import {
+  discardRestOfBody,
+  isEnding,
+  keepParsing,
+  nodeHttp,
+  noteHttp1Request,
+  rejectClient,
+} from "@quorate/http2";
 import { bcryptPasswords } from "./auth/password-hash.ts";
 import type { TokenOptions } from "./auth/token-provider.ts";
 import { ClientListener, type ClientTls, type ConnectionTargets } from "./client-listener.ts";
@@ -211,6 +218,7 @@ function httpServer(
   const server = nodeHttp.createServer({ requestTimeout: 0 }, (request, response) => {
     if (isEnding(request.socket)) return;
     noteHttp1Request(request.socket);
+    keepParsing(request.socket);
     if (!request.complete && request.method === "POST") discardRestOfBody(request, response);
     begun(request, response);
     handler(request, response);

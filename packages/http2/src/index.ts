@@ -11,6 +11,7 @@ export { boundTlsWrites } from "./request/bound-tls-writes.ts";
 export { Http1Request } from "./request/http1-request.ts";
 export { Http1Upgrade, isUpgrade } from "./request/http1-upgrade.ts";
 export { Http2Request } from "./request/http2-request.ts";
+export { keepParsing } from "./request/keep-parsing.ts";
 export { discardRestOfBody, isEnding, rejectClient } from "./request/lingering-close.ts";
 export { nodeHttp } from "./request/node-http.ts";
 export { noteHttp1Request } from "./request/note-http1-request.ts";

@@ -21,6 +21,7 @@ import {
   Http2Request,
   isEnding,
   isUpgrade,
+  keepParsing,
   noteHttp1Request,
   readIntoPool,
   rejectClient,
@@ -87,6 +88,7 @@ export class SecureListener {
     this.#http2 = this.#http2Options(limits, gatherRequests(burst.request));
     const serveHttp1 = (request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void => {
       noteHttp1Request(request.socket);
+      keepParsing(request.socket);
       if (!isEnding(request.socket)) handler(new Http1Request(request, response, isWaiting));
     };
     const server = createServer(
